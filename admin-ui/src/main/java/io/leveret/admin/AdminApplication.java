@@ -16,7 +16,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 @ConfigurationPropertiesScan
 @EnableScheduling
 public class AdminApplication {
-    /** The exit status for unusable settings: EX_CONFIG of sysexits. */
+    /** Exit status for invalid settings ({@code EX_CONFIG} in sysexits.h). */
     private static final int EXIT_CONFIG = 78;
 
     public static void main(String[] arguments) {
@@ -24,7 +24,7 @@ public class AdminApplication {
         Map<String, String> environment;
         Map<String, Object> properties;
         try {
-            // The node logs what has no effect, so the admin does not.
+            // The node already logs ignored settings, so the admin does not.
             environment = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
                     .environment();
             properties = AdminProperties.of(environment);

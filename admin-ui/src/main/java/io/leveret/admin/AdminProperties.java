@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** The properties of Spring that follow from the variables of Leveret. */
+/** Derives Spring properties from the {@code LEVERET_*} environment variables. */
 final class AdminProperties {
     private static final String NODES = "LEVERET_NODES";
     private static final String PORT = "LEVERET_ADMIN_PORT";
@@ -26,7 +26,7 @@ final class AdminProperties {
 
     private AdminProperties() {}
 
-    /** @param environment {@code application.yaml} reads these by their names */
+    /** Copies the variables under their own names too, because {@code application.yaml} refers to them. */
     static Map<String, Object> of(Map<String, String> environment) {
         Map<String, Object> properties = new HashMap<>();
         environment.forEach((name, value) -> {
@@ -62,7 +62,7 @@ final class AdminProperties {
         }
         checkPort(environment.getOrDefault(PORT, ""));
         checkProxies(environment.getOrDefault(PROXIES, ""));
-        // A wrong value must stop the admin with its reason, before Spring reads it.
+        // Validate early, so that an invalid value stops the admin with a clear message before Spring starts.
         LoginConfiguration.read(variables(environment));
         String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
@@ -81,7 +81,7 @@ final class AdminProperties {
         return properties;
     }
 
-    /** An admin with the settings of a node asks that node first, and answers health checks only for it. */
+    /** An admin that shares a node's settings tries that node first, and serves health checks only for it. */
     private static void useMembers(List<MemberAddress> members, String localNode, Map<String, Object> properties) {
         Predicate<MemberAddress> isLocal = address -> address.name().value().equals(localNode);
         properties.put(
@@ -95,13 +95,13 @@ final class AdminProperties {
         }
     }
 
-    /** The private key for HTTPS. The context needs it as a resolver. */
+    /** Returns the HTTPS private key, which is also registered as a Spring protocol resolver. */
     static PemKey privateKey(Map<String, String> environment) {
         return new PemKey(
                 environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
     }
 
-    /** With 0, Spring takes any free port. */
+    /** Validates the port. 0 is allowed, and makes Spring pick a free port. */
     private static void checkPort(String port) {
         try {
             if (!port.isBlank() && !port.strip().equals("0")) {
@@ -128,7 +128,7 @@ final class AdminProperties {
         return list.replaceAll("(?i) *tlsv", "TLSv");
     }
 
-    /** As in RabbitMQ, certificates are demanded only together with their verification. */
+    /** As in RabbitMQ, client certificates can be required only if peer verification is enabled. */
     private static void configureClientAuth(Map<String, String> environment, Map<String, Object> properties) {
         if (!flag(environment, TLS_VERIFY_PEER)) {
             return;

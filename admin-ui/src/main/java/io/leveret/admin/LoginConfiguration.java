@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Reads the ways to log in from the variables. */
+/** Configures the login methods from environment variables. */
 @Configuration(proxyBeanMethods = false)
 class LoginConfiguration {
     private static final String OAUTH_ENABLED = "LEVERET_ADMIN_OAUTH_ENABLED";
@@ -37,7 +37,7 @@ class LoginConfiguration {
         return settings;
     }
 
-    /** Only a login by single sign-on asks for it, so other admins never load its libraries. */
+    /** Lazy, so that an admin without single sign-on never loads the OIDC libraries. */
     @Bean
     @Lazy
     OidcClient oidcClient(LoginSettings settings, Clock clock) {
@@ -45,19 +45,21 @@ class LoginConfiguration {
     }
 
     /**
-     * @param variables gives an empty text for one that is not set
-     * @throws InvalidSettingsException for a value of the wrong form
+     * Parses the login settings.
+     *
+     * @param variables looks up a variable, and returns an empty string if it is not set
+     * @throws InvalidSettingsException if a value is malformed
      */
     static LoginSettings read(UnaryOperator<String> variables) {
         boolean hasBasicAuth = !flag(variables, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
-        // As in RabbitMQ, single sign-on replaces the form unless both are asked for.
+        // As in RabbitMQ, single sign-on replaces the password form unless both are explicitly enabled.
         boolean replacesForm =
                 variables.apply(OAUTH_DISABLE_BASIC_AUTH).isEmpty() || flag(variables, OAUTH_DISABLE_BASIC_AUTH);
         SsoSettings sso = flag(variables, OAUTH_ENABLED) ? readSsoSettings(variables) : null;
         return new LoginSettings(hasBasicAuth, hasBasicAuth && (sso == null || !replacesForm), sso);
     }
 
-    /** Null if something is missing, as in RabbitMQ. */
+    /** Returns null if a required setting is missing, which disables single sign-on as in RabbitMQ. */
     private static @Nullable SsoSettings readSsoSettings(UnaryOperator<String> variables) {
         String provider =
                 readUrl(variables, variables.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);

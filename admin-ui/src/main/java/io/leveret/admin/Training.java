@@ -18,8 +18,8 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Starts an admin, uses it briefly, and stops it. {@code bin/prepare-admin} archives the classes that this loads. It uses a free
- * port of the loopback address, and neither the database nor the nodes of the real admin.
+ * Training run for class data sharing: starts an admin, exercises it and stops it, so that {@code bin/prepare-admin}
+ * can archive the loaded classes. It uses a free loopback port, and does not touch the real database or nodes.
  */
 public final class Training {
     private static final String LOOPBACK = "127.0.0.1";
@@ -36,14 +36,14 @@ public final class Training {
 
     private Training() {}
 
-    /** @param arguments an empty folder, which the caller deletes */
+    /** @param arguments an empty directory, which the caller deletes */
     public static void main(String[] arguments) throws IOException {
         int port = freePort();
         try (ConfigurableApplicationContext admin = SpringApplication.run(
                 AdminApplication.class,
                 "--server.address=" + LOOPBACK,
                 "--server.port=" + port,
-                // The admin stands in for its node. Its answers are wrong, but they load the whole client.
+                // The admin acts as its own node. The responses are invalid, but all client classes get loaded.
                 "--leveret.nodes=" + LOOPBACK + ":" + port,
                 "--leveret.secret=training",
                 "--leveret.secret-file=",

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The node and the CLI from the resources of this jar. They are unpacked once, and deleted when the JVM ends. Any thread. */
+/** Runs the node and the CLI bundled in this jar. They are unpacked once and deleted on JVM exit. Thread-safe. */
 final class BundledPrograms {
     private static final String JVM_OPTIONS =
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
@@ -68,7 +68,7 @@ final class BundledPrograms {
         }
     }
 
-    /** A new folder that does not outlive the JVM. */
+    /** Creates a temporary directory that is deleted when the JVM exits. */
     Path newDirectory() throws IOException {
         return Files.createTempDirectory(directory, "cluster");
     }
@@ -80,7 +80,7 @@ final class BundledPrograms {
                 .start();
     }
 
-    /** The CLI shares its other libraries with the node. */
+    /** Runs the CLI and returns its output. The CLI loads its other libraries from the node's class path. */
     String runCtl(List<String> arguments, Map<String, String> settings) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "-cp",
@@ -112,7 +112,7 @@ final class BundledPrograms {
         return output;
     }
 
-    /** The arguments go through a file, so that they keep their letters in any locale of the test. */
+    /** Builds a java command. Arguments are passed in a file, so that non-ASCII characters survive any locale. */
     private ProcessBuilder javaCommand(List<String> arguments, Map<String, String> settings) throws IOException {
         Path file = Files.writeString(
                 Files.createTempFile(directory, "arguments", ""),
@@ -121,7 +121,7 @@ final class BundledPrograms {
                         .collect(Collectors.joining("\n", JVM_OPTIONS + "\n", "\n")));
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + file);
-        // Settings for the developer's own broker, or agents for the test, must not reach these processes.
+        // Keep the developer's own broker settings and the test's Java agents out of the child processes.
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.matches("(LEVERET|RABBITMQ)_.*|(JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS"));
@@ -139,7 +139,7 @@ final class BundledPrograms {
                 + '"';
     }
 
-    /** What cannot be deleted stays in the temporary directory, which is no reason to fail a test. */
+    /** Deletes a directory recursively. A failure is only logged, since leftover files should not fail a test. */
     static void deleteTree(Path directory) {
         try (Stream<Path> paths = Files.walk(directory)) {
             paths.sorted(Comparator.reverseOrder())

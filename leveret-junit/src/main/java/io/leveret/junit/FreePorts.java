@@ -5,14 +5,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Finds free ports of the loopback address. Any thread. */
+/** Finds free ports on the loopback interface. Thread-safe. */
 final class FreePorts {
-    /** Below the range for outgoing connections, one of which could take the port of a killed node. */
+    /** Below the ephemeral port range, so that an outgoing connection cannot take a killed node's port. */
     private static final int FIRST_PORT = 26_000;
 
     private static final int PORT_COUNT = 6_000;
 
-    /** Other JVMs on this machine begin elsewhere. This one returns to a port only after all others. */
+    /** Starts at a random offset to avoid other JVMs, then cycles through the range before reusing a port. */
     private static int lastOffset = ThreadLocalRandom.current().nextInt(PORT_COUNT);
 
     private FreePorts() {}

@@ -15,15 +15,16 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A cluster of real node processes on free ports of the loopback address, with the user {@code guest}/{@code guest}.
+ * A JUnit extension that runs a cluster of real node processes on free loopback ports, with the user
+ * {@code guest}/{@code guest}.
  *
  * <pre>{@code
  * @RegisterExtension
  * static final LeveretCluster CLUSTER = LeveretCluster.ofNodes(3).withPolicy("^orders", "{\"ha-mode\":\"all\"}");
  * }</pre>
  *
- * In a static field it serves all tests of the class, and killed nodes return before each. In an instance field each test gets a
- * new cluster. Any thread.
+ * In a static field, the cluster is shared by all tests of the class, and killed nodes are restarted before each test.
+ * In an instance field, each test gets a new cluster. Thread-safe.
  */
 public final class LeveretCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
@@ -34,7 +35,7 @@ public final class LeveretCluster
     private final List<List<String>> policies = new ArrayList<>();
     private @Nullable RunningCluster runningCluster;
 
-    /** The id of the class or test with which the cluster ends. Nested classes have callbacks of their own. */
+    /** Id of the test class or method whose end stops the cluster. Nested classes trigger callbacks too. */
     private @Nullable String ownerId;
 
     private interface ClusterAction<T> {
@@ -45,7 +46,7 @@ public final class LeveretCluster
         this.size = size;
     }
 
-    /** @param count 1 to 9. A failover needs 3. */
+    /** Creates a cluster of 1 to 9 nodes. Failover requires at least 3. */
     public static LeveretCluster ofNodes(int count) {
         if (count < 1 || count > MAX_NODES) {
             throw new IllegalArgumentException("a cluster has 1 to " + MAX_NODES + " nodes, not " + count);
@@ -53,7 +54,7 @@ public final class LeveretCluster
         return new LeveretCluster(count);
     }
 
-    /** Adds a policy, as {@code rabbitmqctl set_policy} does. Of two that match, the later one applies. */
+    /** Adds a policy, like {@code rabbitmqctl set_policy}. If several match, the last one added applies. */
     public synchronized LeveretCluster withPolicy(String pattern, String definitionJson) {
         requireNotStarted();
         String number = Integer.toString(policies.size() + 1);
@@ -61,7 +62,7 @@ public final class LeveretCluster
         return this;
     }
 
-    /** Gives all nodes an environment variable, such as {@code LEVERET_HEARTBEAT}. */
+    /** Sets an environment variable, such as {@code LEVERET_HEARTBEAT}, on all nodes. */
     public synchronized LeveretCluster withSetting(String variable, String value) {
         requireNotStarted();
         settings.put(variable, value);
@@ -79,8 +80,8 @@ public final class LeveretCluster
     }
 
     /**
-     * Kills the node that leads this queue of the default vhost, as {@code kill -9} does. Returns when the process is gone, which
-     * is before a mirror has taken over.
+     * Kills the node that leads this queue of the default vhost, as {@code kill -9} does. Returns as soon as the
+     * process has exited, before a mirror has taken over.
      *
      * @return the AMQP port of that node
      */
@@ -92,7 +93,7 @@ public final class LeveretCluster
         });
     }
 
-    /** Starts the killed nodes with their data and ports, and waits until they accept clients. */
+    /** Restarts the killed nodes with their previous data and ports, and waits until they accept clients. */
     public void restartKilledNodes() {
         run(cluster -> {
             if (cluster.hasKilledNodes()) {
@@ -149,7 +150,7 @@ public final class LeveretCluster
         }
     }
 
-    /** Starts the cluster first if need be, because Spring may ask for the addresses before JUnit's first callback. */
+    /** Runs an action, starting the cluster if needed: Spring may need the addresses before JUnit's first callback. */
     private synchronized <T> T run(ClusterAction<T> action) {
         try {
             if (runningCluster == null) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One node, which keeps its ports and its data from one process to the next. Owned by its cluster. */
+/** A node of the test cluster. Its ports and data survive restarts. Owned by its cluster. */
 final class Node {
     static final String HOST = "127.0.0.1";
     private static final int HTTP_TIMEOUT_MILLIS = 5_000;
@@ -22,7 +22,7 @@ final class Node {
     final int amqpPort = FreePorts.next();
     final int controlPort = FreePorts.next();
 
-    /** Its entry in the list of members. */
+    /** The node's entry in {@code LEVERET_INITIAL_MEMBERS}. */
     final String memberEntry;
 
     private final Path dataDirectory;

@@ -3,7 +3,7 @@ package io.leveret.junit;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The main class of a node's process. It ends the node when the test's JVM is gone, even after {@code kill -9}. */
+/** Main class of a node process. Halts the node when the test JVM exits, even after {@code kill -9}. */
 final class NodeMain {
     private NodeMain() {}
 

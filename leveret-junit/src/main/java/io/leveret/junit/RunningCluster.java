@@ -12,9 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The nodes of a cluster from its start to its end. Owned by a {@link LeveretCluster}. */
+/** The node processes of a started cluster. Owned by a {@link LeveretCluster}. */
 final class RunningCluster {
-    /** Long enough for a busy build machine. */
+    /** Timeout for waiting on the cluster, long enough for a busy build machine. */
     private static final int WAIT_SECONDS = 180;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -43,7 +43,7 @@ final class RunningCluster {
         return nodes.stream().map(node -> node.amqpPort).toList();
     }
 
-    /** Starts the nodes that do not run, and waits until all accept clients. */
+    /** Starts the nodes that are not running, and waits until all nodes accept clients. */
     void startAll() throws IOException {
         for (Node node : nodes) {
             if (!node.isRunning()) {
@@ -66,7 +66,7 @@ final class RunningCluster {
         return !nodes.stream().allMatch(Node::isRunning);
     }
 
-    /** Waits for a living leader, because the queue may still be failing over from the last kill. */
+    /** Returns the queue's leader, waiting for a live one because a failover may still be in progress. */
     Node leaderOf(String queue) throws IOException {
         long deadline = deadline();
         do {
@@ -108,7 +108,7 @@ final class RunningCluster {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
     }
 
-    /** Pauses first. JUnit's timeouts interrupt the thread. */
+    /** Sleeps briefly, then returns whether the deadline has passed. Throws if a JUnit timeout interrupts it. */
     private static boolean sleepAndCheckDeadline(long deadline) {
         LockSupport.parkNanos(POLL_NANOS);
         if (Thread.currentThread().isInterrupted()) {

@@ -1,4 +1,4 @@
-/** Runs a Leveret cluster for a JUnit test. Begin with {@link io.leveret.junit.LeveretCluster}. */
+/** Runs a Leveret cluster for a JUnit test. The entry point is {@link io.leveret.junit.LeveretCluster}. */
 @NullMarked
 package io.leveret.junit;
 

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes a command line for the scripts in {@code deploy/completion}. The usage line of a command says what each of its
- * arguments is, so a new command needs nothing here. Names come from the node, if it answers soon.
+ * Completes a command line for the scripts in {@code deploy/completion}. Argument types are derived from each command's
+ * usage line, so new commands need no changes here. Object names are fetched from the node, with a short timeout.
  */
 public final class CommandCompleter {
     public static final String OPTION = "--auto-complete";
@@ -72,7 +72,9 @@ public final class CommandCompleter {
         return CommandLineParser.listedOptions(verb).stream();
     }
 
-    /** Sorted. A name with control characters is left out, because the shell would show it. */
+    /**
+     * Returns the sorted candidates. Names with control characters are omitted, because the shell would print them raw.
+     */
     List<String> candidates() {
         Collection<String> values = pendingOption == null && prefix.startsWith("-")
                 ? knownOptions().map(option -> "--" + option.name()).toList()
@@ -84,7 +86,7 @@ public final class CommandCompleter {
                 .toList();
     }
 
-    /** What the usage line calls the argument at the cursor; empty if there is none. */
+    /** Returns the usage line's placeholder for the argument at the cursor, or an empty string if there is none. */
     private String nextArgument() {
         if (words.isEmpty()) {
             return "command";
@@ -133,7 +135,7 @@ public final class CommandCompleter {
                     .map(element -> element.path(field).asString(""))
                     .toList();
         } catch (CtlException | UsageException | NodeUnreachableException e) {
-            return List.of(); // the command itself will say what is wrong
+            return List.of(); // the command itself will report the error
         }
     }
 }

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The command line of a Leveret cluster. Commands, options, output and exit codes are those of rabbitmqctl. The program
+ * The command-line tool for a Leveret cluster. Commands, options, output and exit codes match rabbitmqctl. The program
  * sends its requests to the control API of one node.
  */
 public final class LeveretCtl {
@@ -47,7 +47,7 @@ public final class LeveretCtl {
         this.program = environment.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
     }
 
-    /** Runs one command and ends the process with its status. */
+    /** Runs one command, and exits with its status. */
     public static void main(String[] arguments) {
         SecurityProviders.preferHmac();
         PrintStream out = utf8Stream(FileDescriptor.out);
@@ -62,7 +62,7 @@ public final class LeveretCtl {
         return new PrintStream(new FileOutputStream(descriptor), false, StandardCharsets.UTF_8);
     }
 
-    /** Runs one command. @return the exit status */
+    /** Runs one command, and returns the exit status. */
     int run(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals(CommandCompleter.OPTION)) {
             new CommandCompleter(
@@ -104,7 +104,7 @@ public final class LeveretCtl {
             return 0;
         } catch (UsageException e) {
             printError(String.valueOf(e.getMessage()).replace("%s", program));
-            // An expression may hold a password.
+            // Do not echo an eval expression, which may contain a password.
             if (!name.equals("eval")) {
                 printError("Arguments given:\n\t" + String.join(" ", arguments));
             }
@@ -123,7 +123,7 @@ public final class LeveretCtl {
         err.println(ControlCharacters.escapeOutput(text, namesToEscape.all()));
     }
 
-    /** With UTF-8, a replacement character may be meant: it names an object that a client has declared. */
+    /** In a UTF-8 locale, a replacement character may be intentional, as part of a name that a client declared. */
     private static boolean isUtf8Locale() {
         return "UTF-8".equalsIgnoreCase(System.getProperty("native.encoding"));
     }
@@ -143,7 +143,7 @@ public final class LeveretCtl {
             throw new UsageException("Error (argument validation): Invalid options for this command:\n--formatter : "
                     + formatter + "\nUse table, json, json_stream, csv or pretty_table.");
         }
-        // An import takes as long as its file needs.
+        // Imports have no default timeout, because their duration depends on the file size.
         int defaultTimeout = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
         String seconds = parsed.options().getOrDefault("timeout", Integer.toString(defaultTimeout));
         String defaultNode =

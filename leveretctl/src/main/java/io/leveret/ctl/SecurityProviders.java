@@ -3,8 +3,8 @@ package io.leveret.ctl;
 import java.security.Security;
 
 /**
- * Java starts its security providers in turn, until one has the algorithm that is wanted. Those before the one for the
- * signature of requests would take a tenth of a command's time, mostly for elliptic curves.
+ * Reorders the security providers for faster startup. Java initialises them in order until one supports the algorithm,
+ * and those ahead of the HMAC provider would take a tenth of a command's run time, mostly for elliptic curves.
  */
 final class SecurityProviders {
     private static final String PROPERTY_PREFIX = "security.provider.";
@@ -12,7 +12,9 @@ final class SecurityProviders {
 
     private SecurityProviders() {}
 
-    /** Moves the provider of HMAC to the second place, behind that of SHA-256. This has no effect after their first use. */
+    /**
+     * Moves the HMAC provider to second place, after the SHA-256 provider. Has no effect once the providers are in use.
+     */
     static void preferHmac() {
         for (int position = 3; Security.getProperty(PROPERTY_PREFIX + position) != null; position++) {
             if (HMAC_PROVIDER.equals(Security.getProperty(PROPERTY_PREFIX + position))) {

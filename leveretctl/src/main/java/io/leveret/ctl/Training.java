@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs common commands against a stand-in for a node, on a free port of the loopback address. {@code bin/leveretctl}
- * archives the classes that this loads.
+ * Training run for class data sharing: runs common commands against a stub node on a free loopback port, so that
+ * {@code bin/leveretctl} can archive the loaded classes.
  */
 public final class Training {
     private static final byte[] STUB_RESPONSE = """
@@ -39,7 +39,6 @@ public final class Training {
 
     private Training() {}
 
-    /** Takes no arguments. */
     public static void main(String[] arguments) throws IOException {
         SecurityProviders.preferHmac();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -57,7 +56,7 @@ public final class Training {
                     "LEVERET_CONTROL",
                     "127.0.0.1:" + node.getAddress().getPort());
             LeveretCtl program = new LeveretCtl(settings, nullStream, nullStream);
-            // Commands with records need the mapper.
+            // Load the mapper, which is needed by commands that use records.
             ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(STUB_RESPONSE), List.class);
             COMMANDS.forEach(each -> program.run(each.split(" ")));
         } finally {

@@ -25,8 +25,8 @@ import org.springframework.boot.system.ApplicationPid;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * The process of a node. It reads the settings from the environment, and runs the HTTP servers and the broker. It has no
- * Spring context, which would take half of the time of a start.
+ * The entry point of a node process. Reads the settings from the environment, and runs the HTTP servers and the broker.
+ * It uses no Spring context, which would account for half of the startup time.
  */
 public final class NodeApplication {
     private static final Logger LOG = LoggerFactory.getLogger(NodeApplication.class);
@@ -37,15 +37,15 @@ public final class NodeApplication {
     private static final int EXIT_FAILED = 1;
     private static final String DNS_CACHE_TTL_SECONDS = "5";
 
-    /** The image sets this system property when it runs node and admin in one container. */
+    /** System property that the image sets when it runs the node and the admin in one container. */
     private static final String HAS_ADMIN_PROPERTY = "leveret.has.admin";
 
     private static final int ADMIN_START_TIMEOUT_SECONDS = 180;
 
     private NodeApplication() {}
 
-    /** Returns when the broker accepts clients. The threads of the HTTP servers keep the process alive. */
-    @SuppressWarnings("IllegalCatch") // the last place to report in one line why the node cannot start
+    /** Starts the node, and returns once it accepts clients. The HTTP server threads keep the process alive. */
+    @SuppressWarnings("IllegalCatch") // top-level handler that reports any startup failure in one line
     public static void main(String[] arguments) {
         shortenDnsCaching();
         AnyHostName.acceptInTls();
@@ -81,11 +81,11 @@ public final class NodeApplication {
         if (Boolean.getBoolean(HAS_ADMIN_PROPERTY)) {
             awaitAdmin(settings.environment());
         }
-        // Testcontainers and scripts wait for these words of RabbitMQ.
+        // Testcontainers and scripts wait for this RabbitMQ log message.
         LOG.info("Server startup complete");
     }
 
-    /** Who has read the line may use the HTTP API at once, as with RabbitMQ. */
+    /** Waits for the admin, so that as in RabbitMQ the HTTP API is available once startup is logged as complete. */
     private static void awaitAdmin(Map<String, String> settings) {
         try {
             if (!new AdminPort(settings).awaitOpen(ADMIN_START_TIMEOUT_SECONDS)) {
@@ -98,7 +98,7 @@ public final class NodeApplication {
         }
     }
 
-    /** Scripts learn from this file that the process exists. */
+    /** Writes the pid file, which scripts use to detect the process. */
     private static void writePid(String path) {
         if (path.isBlank()) {
             return;
@@ -112,14 +112,11 @@ public final class NodeApplication {
         }
     }
 
-    /**
-     * A container may return with another address, and its name may be looked up before it exists. So names are cached
-     * for a short time only.
-     */
+    /** Shortens DNS caching, because a container may restart with a new address, or be looked up before it exists. */
     private static void shortenDnsCaching() {
         Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        // gRPC, which Raft uses, has a cache of its own. It reads the system property.
+        // gRPC, which Raft uses, has its own cache and reads the system property.
         System.setProperty("networkaddress.cache.ttl", DNS_CACHE_TTL_SECONDS);
     }
 

@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a cluster in this process, and uses it as clients do. {@code bin/prepare-node} caches the classes that this loads and the
- * profiles that it leaves, and a node may warm up with it. The nodes use free ports of the loopback address.
+ * Runs an in-process cluster on free loopback ports, and exercises it with a client workload. {@code bin/prepare-node}
+ * caches the loaded classes and the JIT profiles, and a node can use the same workload to warm up.
  */
 public final class Training {
     private static final Logger LOG = LoggerFactory.getLogger(Training.class);
 
-    /** Set for an AOT cache, which needs each step so often that Java compiles it. For a CDS archive once is enough. */
+    /** Set for an AOT cache, which needs each step repeated until it is JIT-compiled. CDS needs only one pass. */
     private static final String PROFILES_PROPERTY = "leveret.training.profiles";
 
     private static final int PROFILED_MESSAGES = 40_000;
@@ -50,8 +50,8 @@ public final class Training {
 
     private Training() {}
 
-    /** @param arguments an empty folder, which the caller deletes */
-    @SuppressWarnings("IllegalCatch") // the threads of the nodes would keep the process alive
+    /** Runs the training. The only argument is an empty directory, which the caller deletes. */
+    @SuppressWarnings("IllegalCatch") // must always halt, or the nodes' threads would keep the process alive
     public static void main(String[] arguments) {
         int status = 0;
         try {
@@ -64,8 +64,11 @@ public final class Training {
         Runtime.getRuntime().halt(status);
     }
 
-    /** Lets Java compile the path of a message before clients come. A failure only costs that, but a fatal fault, such as a failed fsync, halts the process. */
-    @SuppressWarnings("IllegalCatch") // the node can serve without it
+    /**
+     * Warms up the JIT on the message path before clients connect. Failures are only logged, but a fatal error such as
+     * a failed fsync halts the process.
+     */
+    @SuppressWarnings("IllegalCatch") // the warm-up is optional
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);
         try {
@@ -82,7 +85,7 @@ public final class Training {
         }
     }
 
-    /** Leaves the nodes running, because the process ends next. */
+    /** Runs the workload. The nodes are left running, because the process exits next. */
     private static void train(Path directory, boolean collectsProfiles) throws Exception {
         List<NodeConfig> nodes = configure(directory, NODE_COUNT);
         List<NodeServer> servers = start(nodes, new CloseStack());

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What clients do in a training run. Java compiles only the branches that it has seen, so they change their node often.
- * One thread.
+ * The client workload of a training run. The JIT compiles only branches that were executed, so the clients switch nodes
+ * often. Not thread-safe.
  *
  * @param ports the AMQP port of each node
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
-    /** Publisher and consumer, each at the leader or at a mirror. */
+    /** Number of ways to connect a publisher and a consumer, each to the leader or to a mirror. */
     private static final int PLACEMENT_COMBINATIONS = 4;
 
     private static final int BATCHES_PER_ROUND = 10;
@@ -29,7 +29,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
     private static final int BODY_BYTES = 900;
     private static final long TIMEOUT_MILLIS = 120_000;
 
-    /** The policy mirrors the queues whose names begin so. */
+    /** Queue name prefix that the mirroring policy matches. */
     private static final String QUEUE = "training";
 
     /** Publishes and consumes in batches. The first node leads the queue. */
@@ -47,13 +47,13 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         }
     }
 
-    /** In each round a client connects, declares its queues, and waits for each confirm. */
+    /** Runs rounds in which a client connects, declares its queues, and waits for each confirm. */
     void runSynchronous(int rounds) throws IOException, TimeoutException, InterruptedException {
         for (int round = 0; round < rounds; round++) {
             try (Connection connection = connect(round % ports.size())) {
                 Channel channel = openPublisher(connection, QUEUE);
                 channel.queueDelete(declareExclusiveQueue(channel, "reply." + round));
-                // This one ends with its connection.
+                // This queue is deleted when its connection closes.
                 channel.basicConsume(declareExclusiveQueue(channel, "all.*.#"), true, (tag, delivery) -> {}, tag -> {});
                 for (int i = 0; i < CONFIRMS_PER_ROUND; i++) {
                     publishAndGet(channel, QUEUE);
@@ -67,7 +67,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         }
     }
 
-    /** @param crash ends the first node */
+    /** Publishes across a failover. {@code crash} must stop the first node. */
     void runFailover(Runnable crash) throws IOException, TimeoutException, InterruptedException {
         try (Connection publisherConnection = connect(1);
                 Connection consumerConnection = connect(2)) {
@@ -105,7 +105,7 @@ record TrainingClients(String host, List<Integer> ports, String password) {
         return queue;
     }
 
-    /** A nack trains as well as an ack. */
+    /** Publishes and waits for the confirm. A nack is ignored, since it is equally useful for training. */
     private static void publish(Channel channel, String queue)
             throws IOException, TimeoutException, InterruptedException {
         channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[BODY_BYTES]);

@@ -1,4 +1,4 @@
-/** A broker node: this package builds and connects its parts. */
+/** The root package of a broker node, which creates and wires its components. */
 @NullMarked
 package io.leveret.node;
 

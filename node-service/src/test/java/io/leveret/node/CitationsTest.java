@@ -121,7 +121,7 @@ class CitationsTest {
         return pattern.matcher(text).results().toList();
     }
 
-    /** Resolves a link from the folder of its document, and a name in a comment from the top of the checkout. */
+    /** Resolves a link from the directory of its document, and a name in a comment from the top of the checkout. */
     private static Path document(String name, Path citing) {
         Path beside = citing.resolveSibling(name);
         return Files.exists(beside) ? beside : CHECKOUT.resolve(name);

@@ -10,8 +10,8 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ERROR lines of the nodes in this process, for {@link ErrorLines}. Those of libraries are left to the system tests, because
- * a node that is "killed" here leaves their threads running. Any thread.
+ * The ERROR lines of the nodes in this process, for {@link ErrorLines}. Those of libraries are left to the system
+ * tests, because a node that is "killed" here leaves their threads running. Thread-safe.
  */
 public final class LoggedErrors extends AppenderBase<ILoggingEvent> implements ErrorLines.Log {
     private static final LoggedErrors ALL = new LoggedErrors();

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.awaitility.Awaitility;
 import org.slf4j.LoggerFactory;
 
-/** What the nodes of this process log until this is closed. Any thread. */
+/** What the nodes of this process log until this is closed. Thread-safe. */
 public final class LoggedLines extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.leveret");
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();

@@ -9,7 +9,7 @@ import java.net.URL;
 final class MainClasses {
     private MainClasses() {}
 
-    /** Leaves out the folder of this class, because the build puts all test classes there. */
+    /** Leaves out the directory of this class, because the build puts all test classes there. */
     static JavaClasses read() {
         // Reading the classes of the libraries, too, would take most of the time.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);

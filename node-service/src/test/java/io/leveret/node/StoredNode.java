@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** A single node in this process, for tests of what a start does to its data folder. */
+/** A single node in this process, for tests of what a start does to its data directory. */
 public final class StoredNode {
     public final Path data;
     public final Map<String, String> settings = new HashMap<>();
@@ -105,7 +105,7 @@ public final class StoredNode {
         }
     }
 
-    /** A hash of each file in a folder but the lock, by its path in there. */
+    /** A hash of each file in a directory but the lock, by its path in there. */
     public static Map<String, Integer> files(Path directory) throws IOException {
         Map<String, Integer> files = new TreeMap<>();
         for (Path each : FileTree.list(directory)) {
@@ -116,7 +116,7 @@ public final class StoredNode {
         return files;
     }
 
-    /** The last file below a folder whose name matches. */
+    /** The last file below a directory whose name matches. */
     public static Path last(Path directory, String pattern) throws IOException {
         return FileTree.list(directory).stream()
                 .filter(each -> each.getFileName().toString().matches(pattern))

@@ -31,9 +31,7 @@ public final class ByteSize {
 
     private ByteSize() {}
 
-    /**
-     * The number of bytes; nothing when the text is not a size, or is too large. Units may be in upper or lower case.
-     */
+    /** Returns the size in bytes, or empty if the text is invalid or too large. Units are case-insensitive. */
     public static OptionalLong parse(String text) {
         Matcher matcher = AMOUNT.matcher(text);
         Long unit = matcher.matches() ? UNITS.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
@@ -47,7 +45,7 @@ public final class ByteSize {
         }
     }
 
-    /** As {@link #parse}, but a single letter is binary, as in {@code -Xmx2G}. The variables of Leveret mean that. */
+    /** Like {@link #parse}, but single-letter units are binary, as in {@code -Xmx2G}. Used for Leveret's variables. */
     public static OptionalLong parseVariable(String text) {
         return parse(text.replaceFirst("(?i)[kmgt]$", "$0i"));
     }

@@ -22,15 +22,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Words the cause of a failure for an operator. Many exceptions of the JDK have no message, or only a path or host name, and
- * say the rest by their class. Pure.
+ * Builds operator-friendly messages from exceptions. Many JDK exceptions have no message, or only a path or host name,
+ * and convey the rest through their class. Deterministic.
  */
 public final class Causes {
     private static final int MILLIS_PER_SECOND = 1_000;
 
     private Causes() {}
 
-    /** The cause in standard terms, such as {@code /etc/secret: permission denied}. */
+    /** Describes the cause, for example {@code /etc/secret: permission denied}. */
     public static String describe(Throwable error) {
         Throwable cause = unwrap(error);
         String message = cause.getMessage();
@@ -44,13 +44,13 @@ public final class Causes {
         return message == null ? describeByClass(cause) : message;
     }
 
-    /** Such as {@code cannot read /etc/secret: permission denied}. */
+    /** Returns a message such as {@code cannot read /etc/secret: permission denied}. */
     public static String cannotRead(Object path, Throwable error) {
         return "cannot read " + path + ": "
                 + (unwrap(error) instanceof FileSystemException fileError ? reason(fileError) : describe(error));
     }
 
-    /** Such as {@code request to rabbit@mq2 timed out after 5 s}. */
+    /** Returns a message such as {@code request to rabbit@mq2 timed out after 5 s}. */
     public static String timedOut(String operation, Duration timeout) {
         long millis = timeout.toMillis();
         return operation + " timed out after "
@@ -58,10 +58,10 @@ public final class Causes {
     }
 
     /**
-     * Why a request got no response.
+     * Describes why a request got no response.
      *
      * @param target a node or an address, without credentials
-     * @param timeout that of the response, not of connecting
+     * @param timeout the response timeout, not the connect timeout
      */
     public static String requestFailed(Object target, Duration timeout, Throwable error) {
         Throwable cause = unwrap(error);
@@ -75,7 +75,7 @@ public final class Causes {
         return "request to " + target + " failed: " + describe(cause);
     }
 
-    /** The exception inside those that only carry it out of a stage or a lambda. */
+    /** Strips the wrapper exceptions that futures and lambdas add, and returns the underlying cause. */
     public static Throwable unwrap(Throwable error) {
         Throwable inner = error.getCause();
         boolean isWrapper = error instanceof CompletionException

@@ -1,10 +1,10 @@
 package io.leveret.model;
 
-/** The Levenshtein distance, to suggest a known word for a misspelt one. Pure. */
+/** Computes the Levenshtein distance, to suggest corrections for misspelt words. Deterministic. */
 public final class EditDistance {
     private EditDistance() {}
 
-    /** How many letters must be added, deleted or replaced to make one text of the other. */
+    /** Returns the number of insertions, deletions and substitutions that turn one string into the other. */
     public static int between(String first, String second) {
         int[] row = new int[second.length() + 1];
         for (int i = 0; i < row.length; i++) {

@@ -1,10 +1,10 @@
 package io.leveret.model;
 
-/** More than half: of the voters of a cluster, or of the replicas of a quorum queue. Pure. */
+/** Computes majorities, of a cluster's voters or of a quorum queue's replicas. Deterministic. */
 public final class Majority {
     private Majority() {}
 
-    /** The smallest majority among so many. */
+    /** Returns the smallest number that is more than half of the total. */
     public static int of(int total) {
         return total / 2 + 1;
     }

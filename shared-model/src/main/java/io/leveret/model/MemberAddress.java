@@ -5,13 +5,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A node, and where the other nodes, the admin and the command line reach it.
+ * A node's name and the address at which other nodes, the admin and the CLI reach it.
  *
- * @param host a name or an address on the cluster's interface; an IPv6 address is in brackets
+ * @param host a host name or an address on the cluster interface; IPv6 addresses are in brackets
  */
 public record MemberAddress(
         NodeName name, String host, int linkPort, int hazelcastPort, int raftPort, int controlPort) {
-    /** The usual port of the control API. */
+    /** The default port of the control API. */
     public static final int CONTROL_PORT = 15_681;
 
     private static final int LINK_PORT = 25_672;
@@ -23,9 +23,9 @@ public record MemberAddress(
     private static final Pattern COLON = Pattern.compile(":(?![^\\[]*\\])");
 
     /**
-     * Parses {@code name=host}, which has the usual ports, or {@code name=host:link:hazelcast:raft:control}.
+     * Parses {@code name=host}, which uses the default ports, or {@code name=host:link:hazelcast:raft:control}.
      *
-     * @throws IllegalArgumentException when the text has another form
+     * @throws IllegalArgumentException when the text is malformed
      */
     public static MemberAddress parse(String text) {
         int equalsIndex = text.indexOf('=');
@@ -47,9 +47,9 @@ public record MemberAddress(
     }
 
     /**
-     * Parses a list with commas; a blank one is empty.
+     * Parses a comma-separated list. A blank string yields an empty list.
      *
-     * @throws IllegalArgumentException when an entry is wrong
+     * @throws IllegalArgumentException if an entry is malformed
      */
     public static List<MemberAddress> parseAll(String list) {
         return list.isBlank()
@@ -62,7 +62,7 @@ public record MemberAddress(
         return host + ":" + controlPort;
     }
 
-    /** The form that {@link #parse} reads. */
+    /** Returns the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         return name + "=" + host + ":" + linkPort + ":" + hazelcastPort + ":" + raftPort + ":" + controlPort;

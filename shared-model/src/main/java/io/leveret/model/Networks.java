@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A list of IP addresses and networks, such as the proxies that may name a client's address. Pure: no name is looked up. */
+/** A list of IP addresses and networks, such as trusted proxies. Performs no DNS lookups. */
 public final class Networks {
     private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])";
     private static final Pattern V4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");
     private static final Pattern V6 = Pattern.compile("[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,40}");
 
-    /** Every address. */
+    /** Matches every IPv4 and IPv6 address. */
     public static final Networks ALL = new Networks("0.0.0.0/0,::/0");
 
     private final List<Network> networks;
@@ -30,8 +30,9 @@ public final class Networks {
     }
 
     /**
-     * @param list addresses and networks such as {@code 10.0.0.0/8}, separated by commas
-     * @throws IllegalArgumentException with a sentence that names the wrong entry
+     * Parses a comma-separated list of addresses and networks such as {@code 10.0.0.0/8}.
+     *
+     * @throws IllegalArgumentException if an entry is invalid; the message names the entry
      */
     public Networks(String list) {
         networks = Stream.of(list.split(",", -1))
@@ -53,11 +54,11 @@ public final class Networks {
                 .filter(network -> network.hostBits() >= 0);
     }
 
-    /** Empty if the text is no IP address. */
+    /** Parses an IP address literal. Returns empty for any other text. */
     public static Optional<InetAddress> address(String text) {
         boolean isV6 = V6.matcher(text).matches();
         try {
-            // In brackets, a malformed address is not taken for a host name.
+            // The brackets prevent a malformed address from being resolved as a host name.
             return isV6 || V4.matcher(text).matches()
                     ? Optional.of(InetAddress.getByName(isV6 ? "[" + text + "]" : text))
                     : Optional.empty();

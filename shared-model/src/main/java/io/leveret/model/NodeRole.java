@@ -6,19 +6,19 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a member does for its cluster. Both roles vote on the metadata. */
+/** The role of a cluster member. Both roles vote on the metadata. */
 public enum NodeRole {
     /** Holds queues and serves clients. */
     BROKER,
-    /** Only votes, so that two brokers can lose one. */
+    /** Only votes, so that a cluster of two brokers can survive the loss of one. */
     WITNESS;
 
-    /** The role that the stored flag stands for. */
+    /** Returns the role for the stored witness flag. */
     public static NodeRole ofFlag(boolean isWitness) {
         return isWitness ? WITNESS : BROKER;
     }
 
-    /** The role for a word in JSON; null for one of a later release. */
+    /** Parses the JSON name of a role. Returns null for an unknown role from a later release. */
     @JsonCreator
     static @Nullable NodeRole of(String word) {
         return Arrays.stream(values())
@@ -27,7 +27,7 @@ public enum NodeRole {
                 .orElse(null);
     }
 
-    /** As in {@code LEVERET_ROLE} and in the HTTP API. */
+    /** Returns the name used in {@code LEVERET_ROLE} and in the HTTP API. */
     @JsonValue
     public String word() {
         return name().toLowerCase(Locale.ROOT);

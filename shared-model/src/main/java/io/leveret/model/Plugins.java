@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The plugins of RabbitMQ whose functions Leveret has. */
+/** The RabbitMQ plugins whose features Leveret provides. */
 public final class Plugins {
     public static final String STOMP = "rabbitmq_stomp";
     public static final String WEB_STOMP = "rabbitmq_web_stomp";
 
-    /** The plugins that open ports, and are off until they are enabled, with the variable that says so. */
+    /** Plugins that open ports and are disabled by default, mapped to the variable that enables each. */
     public static final Map<String, String> OPTIONAL = Map.of(STOMP, "LEVERET_STOMP", WEB_STOMP, "LEVERET_WEB_STOMP");
 
     /** The plugins that are always on, sorted. */
@@ -33,7 +33,7 @@ public final class Plugins {
 
     private Plugins() {}
 
-    /** The optional plugins that these variables enable, sorted. */
+    /** Returns the optional plugins that the given environment variables enable, sorted. */
     public static List<String> optionalIn(Map<String, String> variables) {
         return OPTIONAL.keySet().stream()
                 .filter(each ->
@@ -42,14 +42,14 @@ public final class Plugins {
                 .toList();
     }
 
-    /** The optional plugins that these names enable, sorted. As in RabbitMQ, Web STOMP brings STOMP with it. */
+    /** Returns the optional plugins that the given names enable, sorted. As in RabbitMQ, Web STOMP implies STOMP. */
     public static List<String> optionalAmong(Collection<String> names) {
         return names.contains(WEB_STOMP)
                 ? List.of(STOMP, WEB_STOMP)
                 : names.contains(STOMP) ? List.of(STOMP) : List.of();
     }
 
-    /** These and the built-in ones, sorted. */
+    /** Returns the built-in plugins together with the given optional ones, sorted. */
     public static List<String> with(Collection<String> optional) {
         return Stream.concat(BUILT_IN.stream(), optional.stream()).sorted().toList();
     }

@@ -1,8 +1,8 @@
 package io.leveret.model;
 
-/** The RabbitMQ release whose interfaces Leveret has. */
+/** The RabbitMQ release that Leveret is compatible with. */
 public final class RabbitMq {
-    /** Clients and tools compare it with 3.x to find out what they may use. */
+    /** The version reported to clients and tools, which use it to detect the available features. */
     public static final String VERSION = "3.13.7";
 
     private RabbitMq() {}

@@ -7,20 +7,20 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.random.RandomGenerator;
 
-/** The form of stored passwords: base64 of the salt and of the digest of salt and password. Pure. */
+/** Hashes passwords in the stored format: {@code base64(salt + digest(salt + password))}. Deterministic. */
 public final class SaltedHash {
     public static final int SALT_BYTES = 4;
 
     private SaltedHash() {}
 
-    /** The hash with SHA-256, and with a salt from this source. */
+    /** Hashes a password with SHA-256 and a random salt from the given generator. */
     public static String of(String password, RandomGenerator random) {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         return of(password.getBytes(StandardCharsets.UTF_8), salt);
     }
 
-    /** The hash with SHA-256. */
+    /** Hashes a password with SHA-256 and the given salt. */
     public static String of(byte[] password, byte[] salt) {
         byte[] digest = digest("SHA-256", salt, password);
         byte[] saltAndDigest = Arrays.copyOf(salt, salt.length + digest.length);
@@ -28,7 +28,7 @@ public final class SaltedHash {
         return Base64.getEncoder().encodeToString(saltAndDigest);
     }
 
-    /** @param algorithm of an algorithm of Java */
+    /** Digests the salt followed by the password, using the named {@link MessageDigest} algorithm. */
     public static byte[] digest(String algorithm, byte[] salt, byte[] password) {
         try {
             MessageDigest digest = MessageDigest.getInstance(algorithm);

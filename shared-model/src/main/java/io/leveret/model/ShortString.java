@@ -9,17 +9,17 @@ public final class ShortString {
 
     private ShortString() {}
 
-    /** Whether the text is short enough. Most texts are so short that they need not be encoded to know it. */
+    /** Returns whether the string is short enough. Most strings can be checked without encoding them. */
     public static boolean fits(String text) {
         return text.length() <= BYTES_MAX / MAX_BYTES_PER_CHAR
                 || (text.length() <= BYTES_MAX && text.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX);
     }
 
     /**
-     * Returns the text, if it is short enough.
+     * Validates the length of a string, and returns the string.
      *
-     * @param label how the error calls it, such as "routing key"
-     * @throws IllegalArgumentException when it is too long
+     * @param label the label for the error message, such as "routing key"
+     * @throws IllegalArgumentException if the string is too long
      */
     public static String checked(String label, String text) {
         if (!fits(text)) {

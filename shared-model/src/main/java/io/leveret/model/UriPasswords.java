@@ -2,16 +2,16 @@ package io.leveret.model;
 
 import java.util.regex.Pattern;
 
-/** Hides the passwords in URIs, as shovels and upstreams have them. Pure. */
+/** Redacts passwords in URIs, such as those of shovels and upstreams. Deterministic. */
 public final class UriPasswords {
-    /** The password may itself have any character but a space, so it ends at the last @ of the word. */
+    /** A password may contain anything but whitespace, so it extends to the last @ before any whitespace. */
     private static final Pattern USER_INFO_PASSWORD = Pattern.compile("(://[^\\s:/@]*:)\\S*@");
 
     private static final Pattern QUERY_PASSWORD = Pattern.compile("([?&]password=)[^&\\s]*");
 
     private UriPasswords() {}
 
-    /** @param replacement replaces each password; it has no $ or backslash */
+    /** Replaces each password with {@code replacement}, which must not contain a $ or a backslash. */
     public static String hiddenIn(String text, String replacement) {
         String redacted = USER_INFO_PASSWORD.matcher(text).replaceAll("$1" + replacement + "@");
         return QUERY_PASSWORD.matcher(redacted).replaceAll("$1" + replacement);

@@ -24,7 +24,7 @@ public final class ErrorLines
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, InvocationInterceptor {
     private static final int MAX_REPORTED_LINES = 10;
     private static final ThreadLocal<Set<Log>> LOGS = ThreadLocal.withInitial(LinkedHashSet::new);
-    /** A list for each open scope: the class, its running test, and a dynamic test within that. */
+    /** The expected patterns of each open scope: the class, its running test, and a dynamic test within that. */
     private static final ThreadLocal<Deque<List<Pattern>>> EXPECTED = ThreadLocal.withInitial(ArrayDeque::new);
 
     public interface Log {
@@ -32,13 +32,13 @@ public final class ErrorLines
         List<String> readNewErrors();
     }
 
-    /** Checks this log after each test, until the end of the test class. Returns false if it was watched already. */
+    /** Checks this log after each test, until the test class ends. Returns false if it is already being watched. */
     public static boolean watch(Log log) {
         currentScope();
         return LOGS.get().add(log);
     }
 
-    /** Allows lines that contain one of these regular expressions: in this test or, from {@code @BeforeAll}, in its class. */
+    /** Allows ERROR lines matching these regexes in this test or, from {@code @BeforeAll}, in its class. */
     public static void expect(String... patterns) {
         Stream.of(patterns).map(Pattern::compile).forEach(currentScope()::add);
     }

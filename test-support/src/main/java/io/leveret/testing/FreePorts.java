@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ports for servers that need a fixed port before they start. They are below the ephemeral range, so no outgoing connection
- * takes one while its server is stopped. A process claims ranges by listening on their first ports, so no other fork or build
- * takes one either. Any thread.
+ * Allocates ports for servers that need a fixed port before they start. The ports are below the ephemeral range, so no
+ * outgoing connection can take one while its server is stopped. A process claims a range by listening on its first
+ * port, which keeps other forks and builds out of it. Thread-safe.
  */
 public final class FreePorts implements AutoCloseable {
     static final int PORTS_PER_RANGE = 250;
     private static final int FIRST_PORT = 8_250;
     /** Below the default inter-node ports, and those of the JUnit extension. */
     private static final int PORT_LIMIT = 25_000;
-    /** This range has the default ports of the management UI and of the metrics. */
+    /** Skipped, because this range contains the default ports of the management UI and the metrics. */
     private static final int RESERVED_RANGE_START = 15_500;
-    /** After these, ports are reused. A run of all system tests, in which killed nodes keep their ports, needs fewer. */
+    /** Ports are reused after this many ranges. A full system test run needs fewer, even with killed nodes. */
     private static final int MAX_RANGES = 10;
 
     private static final FreePorts INSTANCE = new FreePorts();
@@ -28,7 +28,7 @@ public final class FreePorts implements AutoCloseable {
 
     FreePorts() {}
 
-    /** Returns different ports of the loopback address on which no server listens. */
+    /** Returns distinct loopback ports on which no server is listening. */
     public static List<Integer> choose(int count) {
         return INSTANCE.next(count);
     }

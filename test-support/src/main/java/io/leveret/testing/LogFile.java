@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The output of a node or an admin, in a file that grows. One thread. */
+/** Tails the log file of a node or an admin. Not thread-safe. */
 public final class LogFile implements ErrorLines.Log {
-    /** An ERROR line with the first line of its exception, or what the JVM prints when a thread dies. */
+    /** Matches an ERROR line with the first line of its exception, or the JVM's output for an uncaught exception. */
     private static final Pattern ERROR = Pattern.compile(
             "(?md)^.*?(?: ERROR \\d+ --- |Exception in thread \").*(?:\\n+[a-z]+\\.\\S*(?:Exception|Error).*)?");
 
@@ -29,7 +29,7 @@ public final class LogFile implements ErrorLines.Log {
         }
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             if (log.length() < position) {
-                position = 0; // rotated
+                position = 0; // the file was rotated
             }
             byte[] newBytes = new byte[Math.toIntExact(log.length() - position)];
             log.seek(position);

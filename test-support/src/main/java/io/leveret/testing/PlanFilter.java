@@ -6,7 +6,7 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
-/** Applies the {@link TestPlan} to the tests that JUnit has discovered. Any thread. */
+/** Applies the {@link TestPlan} to the tests that JUnit has discovered. Thread-safe. */
 public final class PlanFilter implements PostDiscoveryFilter {
     private final TestPlan plan = TestPlan.ofThisBuild();
 

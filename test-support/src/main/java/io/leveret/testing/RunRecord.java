@@ -16,8 +16,8 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Prints the command that repeats a failed test. It also records these commands and the time of each class in the module's
- * {@code target}, for the summary of {@code .ci/run}. Any thread.
+ * Prints the command that reruns a failed test. Also writes these commands and each class's duration to the module's
+ * {@code target}, for the summary of {@code .ci/run}. Thread-safe.
  */
 public final class RunRecord implements TestExecutionListener {
     private final Map<TestIdentifier, Long> startTimes = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ public final class RunRecord implements TestExecutionListener {
         }
     }
 
-    /** The command that runs a class again. A title that ends in options, as that of a fault does, narrows it. */
+    /** Builds the command that reruns a class, narrowed by any -D options at the end of the title. */
     public static String rerunCommand(Class<?> testClass, String title) {
         String name = testClass.getSimpleName();
         String selection = name.endsWith("IT")

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.zip.CRC32;
 
 /**
- * A number that changes with the source trees, as they are in git's index. It picks the slice and the changing seeds, so a run can
- * be repeated. Any thread.
+ * A hash of the source trees in git's index. It selects the test slice and the varying seeds, so that a run is
+ * reproducible. Thread-safe.
  */
 public final class SourceHash {
-    /** Overrides the hash. */
+    /** The system property that overrides the hash. */
     static final String PROPERTY = "source.hash";
 
     private static final long VALUE =
@@ -16,7 +16,7 @@ public final class SourceHash {
 
     private SourceHash() {}
 
-    /** From 0 to 2^32 - 1. Without git or a repository it is 0. */
+    /** The hash, from 0 to 2^32 - 1. It is 0 if git or the repository is unavailable. */
     public static long value() {
         return VALUE;
     }

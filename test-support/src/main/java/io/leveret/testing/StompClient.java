@@ -12,10 +12,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A STOMP client that sends exactly what a test says. Headers are written as {@code name:value}, and never escaped. One thread. */
+/** A raw STOMP client for tests. Headers are given as {@code name:value}, and are never escaped. Not thread-safe. */
 public final class StompClient implements AutoCloseable {
 
-    /** What {@link #next} returns once the server has closed the connection. */
+    /** The command of the frame that {@link #next} returns once the server has closed the connection. */
     public static final String CLOSED = "(closed)";
 
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -23,10 +23,10 @@ public final class StompClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
 
-    /** @param headers as they are on the wire. Of repeated ones the first counts */
+    /** @param headers the raw headers, without unescaping. If a header is repeated, the first value is used */
     public record Frame(String command, Map<String, String> headers, byte[] body) {
 
-        /** Empty if it is missing. */
+        /** Returns a header's value, or an empty string if it is missing. */
         public String header(String name) {
             return headers.getOrDefault(name, "");
         }
@@ -52,7 +52,7 @@ public final class StompClient implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** Logs in with STOMP 1.2, unless the headers name other versions. */
+    /** Logs in with STOMP 1.2, unless the headers specify other versions. */
     public StompClient connect(String... headers) throws IOException {
         send("CONNECT", "", append(headers, "accept-version:1.2"));
         expect("CONNECTED");
@@ -95,7 +95,7 @@ public final class StompClient implements AutoCloseable {
         return frame;
     }
 
-    /** The next byte, for heartbeats. */
+    /** Reads one raw byte, for testing heartbeats. */
     public int read() throws IOException {
         return in.read();
     }

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which tests a build runs, from {@code test-plan.txt} and the properties {@code tier}, {@code slice} and {@code part}. It
- * uses only the JDK, because {@code .ci/install} runs it before Maven. Any thread.
+ * Decides which tests a build runs, from {@code test-plan.txt} and the properties {@code tier}, {@code slice} and
+ * {@code part}. It uses only the JDK, because {@code .ci/install} runs it before Maven. Thread-safe.
  */
 public final class TestPlan {
     private static final String CORE = "core";
@@ -23,7 +23,7 @@ public final class TestPlan {
     private final List<Row> rows;
     private final Selection selection;
 
-    /** @param test a class, or {@code Class#case} for one of its methods or faults */
+    /** @param test a class name, or {@code Class#case} for one of its methods or injected faults */
     record Row(String part, String slice, String test, List<String> prerequisites) {}
 
     private record Selection(String title, Predicate<Row> includes) {}
@@ -37,7 +37,7 @@ public final class TestPlan {
         return new TestPlan(System.getProperties(), SourceHash::value);
     }
 
-    /** Prints the title of the selection, and then a line for each need of its tests. */
+    /** Prints the title of the selection, followed by one line per prerequisite of its tests. */
     public static void main(String[] arguments) {
         TestPlan plan = ofThisBuild();
         System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
@@ -59,7 +59,7 @@ public final class TestPlan {
     }
 
     private Selection select(Properties properties, LongSupplier hash) {
-        // An IDE sets no tier, and runs what its user selects.
+        // An IDE sets no tier, and runs whatever the user selects.
         String tier = properties.getProperty("tier", "all");
         String part = properties.getProperty("part");
         if (tier.equals("short")) {
@@ -94,13 +94,13 @@ public final class TestPlan {
         return rows.stream().filter(selection.includes);
     }
 
-    /** Whether this build runs a method. Its own row counts before that of its class. */
+    /** Whether this build runs a test method. A row for the method takes precedence over the row for its class. */
     boolean includesMethod(String testClass, String method) {
         return selection.includes.test(
                 findRow(testClass + "#" + method).or(() -> findRow(testClass)).orElse(UNLISTED));
     }
 
-    /** Whether this build runs a {@code @TestFactory}. If its faults have rows, one of these must be selected. */
+    /** Whether this build runs a {@code @TestFactory}. If its faults are listed, one of them must be selected. */
     boolean includesFactory(String testClass, String method) {
         List<Row> faults = rows.stream()
                 .filter(row -> row.test.matches(testClass + "#[A-Z_]+"))
@@ -110,7 +110,7 @@ public final class TestPlan {
                 : faults.stream().anyMatch(selection.includes);
     }
 
-    /** Whether this build runs a fault. Each must have a row, so that no new one is forgotten. */
+    /** Whether this build runs a fault test. Every fault must be listed, so that a new one cannot be overlooked. */
     public boolean includesFault(Class<?> testClass, Enum<?> fault) {
         String test = testClass.getSimpleName() + "#" + fault.name();
         return selection.includes.test(

@@ -1,4 +1,4 @@
-/** What the tests of all modules share. See docs/internals/testing.md. */
+/** Test utilities shared by all modules. See docs/internals/testing.md. */
 @NullMarked
 package io.leveret.testing;
 

@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/bindings. The letter before the destination is q for a queue and e for an exchange. */
+/** Serves /api/bindings. The path segment before the destination is q for a queue or e for an exchange. */
 @Api
 class BindingApi {
     private final BrokerQueries queries;

@@ -1,4 +1,4 @@
-/** Bindings. */
+/** The HTTP API for bindings. */
 @NullMarked
 package io.leveret.admin.binding;
 

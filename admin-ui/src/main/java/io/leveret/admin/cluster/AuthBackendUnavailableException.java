@@ -1,8 +1,8 @@
 package io.leveret.admin.cluster;
 
-/** The node works, but an authentication backend such as LDAP does not. The login is neither accepted nor refused. */
+/** Thrown when the node is up but an authentication backend such as LDAP is not, so a login cannot be checked. */
 public final class AuthBackendUnavailableException extends BrokerUnavailableException {
-    /** The error in a node's response, and in that of the HTTP API. */
+    /** The error code used by both the control API and the HTTP API. */
     public static final String ERROR = "auth_backend_unavailable";
 
     AuthBackendUnavailableException(String message) {

@@ -2,13 +2,17 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.BindingDeclaration;
 
-/** Builds the changes of bindings, for the API and for the pages of exchanges and queues. */
+/** Builds binding mutations for the HTTP API and for the exchange and queue pages. */
 public final class BindingMutations {
     private static final String KIND = "binding";
 
     private BindingMutations() {}
 
-    /** The path of all bindings between two objects. @param destinationKind {@code q} for a queue, {@code e} for an exchange */
+    /**
+     * Returns the path of all bindings between a source and a destination.
+     *
+     * @param destinationKind {@code q} for a queue, {@code e} for an exchange
+     */
     public static ControlPath path(String vhost, String source, String destinationKind, String destination) {
         return ControlPath.of("bindings", vhost, "e", source, destinationKind, destination);
     }

@@ -9,25 +9,23 @@ import java.util.function.Consumer;
 /**
  * Reads from the cluster. docs/internals/control-api.md describes the paths and the records.
  *
- * <p>Every method throws {@link BrokerRefusedException} when a node refuses the request, and {@link
- * BrokerUnavailableException} when no node answers.
+ * <p>Every method throws {@link BrokerRefusedException} when a node refuses the request, and
+ * {@link BrokerUnavailableException} when no node responds.
  */
 public interface BrokerQueries {
-    /** All elements of a list. */
     <T> List<T> list(ControlPath path, Class<T> elementType);
 
-    /** One object. */
     <T> T get(ControlPath path, Class<T> type);
 
     /**
-     * One object from the node of this name. No other node answers in its place.
+     * Fetches an object from the named node, without falling back to another one.
      *
-     * @param node empty for any
-     * @param onResponse is told the node's name, also if it refuses the request
+     * @param node the node's name, or empty for any node
+     * @param onResponse receives the name of the responding node, even if that node refuses the request
      */
     <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse);
 
-    /** One object, or nothing when a node answers 404. */
+    /** Fetches an object, or returns empty if the node responds with 404. */
     default <T> Optional<T> find(ControlPath path, Class<T> type) {
         try {
             return Optional.of(get(path, type));
@@ -43,13 +41,13 @@ public interface BrokerQueries {
     <T> T query(ControlPath path, Object body, Class<T> type);
 
     /**
-     * Checks a login; empty when it is refused. Only a password needs a name.
+     * Checks credentials, and returns empty if they are refused. Only a password login needs a user name.
      *
-     * @throws AuthBackendUnavailableException when the backend cannot tell
+     * @throws AuthBackendUnavailableException if the backend cannot check the credentials
      */
     Optional<AuthenticatedUser> authenticate(LoginKind kind, Credentials credentials);
 
-    /** What an internal user may do now; empty when there is no such user. */
+    /** Returns the current permissions of an internal user, or empty if the user does not exist. */
     default Optional<AuthenticatedUser> findPermissions(String user) {
         return find(ControlPath.of("users", user, "rights"), AuthenticatedUser.class);
     }

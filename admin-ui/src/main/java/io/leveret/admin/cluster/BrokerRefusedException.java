@@ -2,7 +2,7 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.ApiError;
 
-/** A node refused the request. Nothing was changed. */
+/** Thrown when a node refuses a request. Nothing was changed. */
 public final class BrokerRefusedException extends RuntimeException {
     private final int status;
     private final transient ApiError error;
@@ -25,12 +25,12 @@ public final class BrokerRefusedException extends RuntimeException {
         return error;
     }
 
-    /** The body of the node's answer; empty when there was none. */
+    /** Returns the response body, or an empty string if there was none. */
     public String body() {
         return body;
     }
 
-    /** The path that was asked for, as in the request line: {@code /control/queues/%2F/orders}. */
+    /** Returns the encoded request path, such as {@code /control/queues/%2F/orders}. */
     public String path() {
         return path;
     }

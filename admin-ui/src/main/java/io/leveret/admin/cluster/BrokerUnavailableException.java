@@ -1,7 +1,7 @@
 package io.leveret.admin.cluster;
 
 /**
- * No node accepted the request. Nothing was changed. The message lists the addresses that were tried and their errors.
+ * Thrown when no node accepts a request, so nothing was changed. The message lists each address tried and its error.
  */
 public class BrokerUnavailableException extends RuntimeException {
     public BrokerUnavailableException(String message) {

@@ -1,16 +1,16 @@
 package io.leveret.admin.cluster;
 
-/** The user whose request the current thread serves. All three texts about the user are empty when nobody has logged in yet. */
+/** The user of the current thread's request. Name, identity and credential are empty before login. */
 public interface Caller {
-    /** The name to show. Users of different backends may share it. */
+    /** Returns the display name, which is not unique across backends. */
     String name();
 
-    /** Differs between any two users, and stays the same for one. */
+    /** Returns a stable identifier that is unique to the user. */
     String identity();
 
-    /** What tells a node who asks: an internal user's name, or the ticket of an external login, which is secret. */
+    /** Identifies the user to a node: an internal user's name, or the secret ticket of an external login. */
     String credential();
 
-    /** Where the request came in: "page" or "api". */
+    /** Returns the source of the request: "page" or "api". */
     String via();
 }

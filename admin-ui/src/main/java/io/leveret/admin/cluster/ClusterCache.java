@@ -1,7 +1,6 @@
 package io.leveret.admin.cluster;
 
-/** A cache of answers from the cluster. Every change made through this admin clears all such caches. */
+/** A cache of cluster responses. Every change made through this admin clears all such caches. */
 public interface ClusterCache {
-    /** Clears the cache. */
     void clear();
 }

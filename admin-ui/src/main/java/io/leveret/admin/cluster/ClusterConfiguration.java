@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Builds the client of the nodes. */
+/** Spring configuration for the control API client. */
 @Configuration(proxyBeanMethods = false)
 class ClusterConfiguration {
     @Bean

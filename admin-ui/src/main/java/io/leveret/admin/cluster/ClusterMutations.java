@@ -3,11 +3,15 @@ package io.leveret.admin.cluster;
 import io.leveret.model.view.NamedView;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the changes of the whole cluster, for the API and the management UI. */
+/** Builds cluster-wide mutations for the HTTP API and the management UI. */
 public final class ClusterMutations {
     private ClusterMutations() {}
 
-    /** Distributes the replicas and leaders of queues evenly over the nodes. @param criterion {@code number} or {@code load}; null for the former */
+    /**
+     * Distributes queue replicas and leaders evenly across the nodes.
+     *
+     * @param criterion {@code number} or {@code load}; null means {@code number}
+     */
     public static Mutation rebalance(@Nullable String criterion, boolean isLeadersOnly) {
         return Mutation.action(
                 "rebalance",
@@ -17,7 +21,7 @@ public final class ClusterMutations {
                 null);
     }
 
-    /** Where to read what {@link #rebalance} would do. */
+    /** Returns the path that previews the result of {@link #rebalance}. */
     public static ControlPath rebalancePlan(@Nullable String criterion, boolean isLeadersOnly) {
         return rebalancePath("plan", criterion, isLeadersOnly);
     }
@@ -32,7 +36,6 @@ public final class ClusterMutations {
         return Mutation.put("cluster name", "", name, ControlPath.of("cluster-name"), new NamedView(name));
     }
 
-    /** Switches a feature flag on. */
     public static Mutation enableFeature(String name) {
         return Mutation.action(
                 "enable",

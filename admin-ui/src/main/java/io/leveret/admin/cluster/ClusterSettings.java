@@ -14,12 +14,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param nodes control addresses, {@code host:port}
  * @param secret the secret itself; empty when it is in a file
- * @param secretFile the file with the secret; empty when {@code secret} has it
- * @param requireTls whether a node that offers no TLS is refused
+ * @param secretFile the file that contains the secret; empty if {@code secret} is used
+ * @param requireTls whether to reject nodes that do not offer TLS
  * @param connectTimeout how long to wait for a connection before the next node is tried
- * @param queryTimeout how long to wait for the answer to a query
- * @param commandTimeout how long to wait for the answer to a change or a login; longer than a node waits for the
- *     cluster's agreement, or for its authentication backends
+ * @param queryTimeout how long to wait for a query's response
+ * @param commandTimeout timeout for a change or login; longer than a node's own timeouts for consensus and for
+ *     authentication backends
  */
 @ConfigurationProperties("leveret")
 public record ClusterSettings(
@@ -32,7 +32,7 @@ public record ClusterSettings(
         @DefaultValue("30s") Duration commandTimeout) {
 
     /**
-     * The secret from the file, or else from the setting. The nodes use the same order.
+     * Returns the cluster secret. As on the nodes, the file takes precedence over the setting.
      *
      * @throws IllegalStateException when neither the secret nor a readable file is given
      */

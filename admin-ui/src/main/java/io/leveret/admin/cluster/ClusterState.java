@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes at one moment: which of them serve clients, and what that means for the whole cluster. Immutable. */
+/** Immutable snapshot of the nodes' states and the resulting health of the cluster. */
 public final class ClusterState {
     /**
-     * What this admin knows of the time at which a node went down.
+     * Describes the outage of a node, as observed by this admin.
      *
-     * @param noticed when this admin first found it down
-     * @param led the number of queues that it led before; null if this admin has not seen it go down
+     * @param noticed when this admin first saw the node down
+     * @param led number of queues that the node led before; null if this admin did not see it go down
      */
     public record Absence(Instant noticed, @Nullable Integer led) {}
 
@@ -29,7 +29,7 @@ public final class ClusterState {
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
 
-    /** @param absences by the name of the node */
+    /** @param absences keyed by node name */
     public ClusterState(List<NodeView> nodes, Map<String, Absence> absences) {
         this.nodes = List.copyOf(nodes);
         this.absences = Map.copyOf(absences);
@@ -42,27 +42,26 @@ public final class ClusterState {
                 .distinct()
                 .toList();
         this.shortNames = ShortNames.of(names(nodes, node -> true));
-        // After force_boot the absent nodes have no vote, so a Raft leader proves a majority that no count shows.
+        // After force_boot, absent nodes have no vote, so a Raft leader implies a majority whatever the count.
         this.hasMajority = names(nodes, ClusterState::isServing).size() >= Majority.of(nodes.size())
                 || nodes.stream().anyMatch(node -> node.isRaftLeader() && isServing(node));
     }
 
-    /** All nodes, running or not. */
     public List<NodeView> nodes() {
         return nodes;
     }
 
-    /** A node's name for narrow columns, which no other node shares. A name that is not a member's stays whole. */
+    /** Returns a unique abbreviation of a node's name for narrow columns. Unknown names are returned unchanged. */
     public String shortName(String node) {
         return shortNames.getOrDefault(node, node);
     }
 
-    /** The nodes that do not answer. The metadata may still record them as live. */
+    /** Returns the nodes that do not respond. The metadata may still record them as live. */
     public List<String> down() {
         return down;
     }
 
-    /** The nodes that run and serve nobody, because they have no majority or their disk hangs. */
+    /** Returns the running nodes that refuse clients because they have no majority or their disk hangs. */
     public List<String> paused() {
         return paused;
     }
@@ -77,7 +76,7 @@ public final class ClusterState {
         return brokenLinks;
     }
 
-    /** Whether enough nodes serve to agree on anything. */
+    /** Whether enough nodes are serving for the cluster to reach consensus. */
     public boolean hasMajority() {
         return hasMajority;
     }
@@ -92,7 +91,7 @@ public final class ClusterState {
         return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty() && brokenLinks.isEmpty();
     }
 
-    /** Null for a node that runs. */
+    /** Returns the node's outage, or null if the node is running. */
     public @Nullable Absence absence(String node) {
         return absences.get(node);
     }

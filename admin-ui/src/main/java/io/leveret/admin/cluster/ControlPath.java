@@ -4,7 +4,7 @@ import io.leveret.model.PercentEncoding;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A path of the control API. Each segment is encoded once, so that a name with a slash stays one segment. */
+/** A control API path. Segments are encoded individually, so a name that contains a slash remains one segment. */
 public record ControlPath(List<String> segments, String query) {
     public ControlPath {
         segments = List.copyOf(segments);
@@ -14,25 +14,25 @@ public record ControlPath(List<String> segments, String query) {
         return new ControlPath(List.of(segments), "");
     }
 
-    /** The same path with more segments at its end. */
+    /** Returns a copy with the given segments appended. */
     public ControlPath plus(String... extraSegments) {
         List<String> combined = new ArrayList<>(segments);
         combined.addAll(List.of(extraSegments));
         return new ControlPath(combined, query);
     }
 
-    /** The same path with one more query parameter. */
+    /** Returns a copy with an additional query parameter. */
     public ControlPath with(String parameter, String value) {
         String pair = PercentEncoding.encode(parameter) + "=" + PercentEncoding.encode(value);
         return new ControlPath(segments, query.isEmpty() ? pair : query + "&" + pair);
     }
 
-    /** The same path without statistics, which the answering node would have to collect from all nodes. */
+    /** Returns a copy that omits statistics, which the node would have to collect from all other nodes. */
     public ControlPath withoutStatistics() {
         return with("disable_stats", "true");
     }
 
-    /** The same path, for which a node with many queues may use its last reading of them. */
+    /** Returns a copy that allows a node with many queues to respond from its cached queue snapshot. */
     public ControlPath allowingCached() {
         return with("recent", "true");
     }

@@ -2,7 +2,7 @@ package io.leveret.admin.cluster;
 
 import io.leveret.model.control.Value;
 
-/** Builds the changes of limits, for the API and the management UI. */
+/** Builds mutations of vhost and user limits for the HTTP API and the management UI. */
 public final class LimitMutations {
     private LimitMutations() {}
 

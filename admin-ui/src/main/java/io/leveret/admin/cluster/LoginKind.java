@@ -1,8 +1,8 @@
 package io.leveret.admin.cluster;
 
-/** What the secret of a login is. */
+/** The type of credential used to log in. */
 public enum LoginKind {
-    /** A password, for the whole chain of backends. */
+    /** A password, which is checked against the whole backend chain. */
     PASSWORD,
     /** An OAuth 2 access token. */
     TOKEN,

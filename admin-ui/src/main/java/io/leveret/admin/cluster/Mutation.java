@@ -5,13 +5,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to the cluster, as a value that can be recorded, shown and sent.
+ * A change to the cluster, represented as a value that can be recorded, displayed and sent.
  *
  * @param verb the action as the history shows it: "save", "delete", "purge"
  * @param subject the object that changes
  * @param method the HTTP method
  * @param body a record or a map, sent as JSON; null for none
- * @param headers further headers of the request
+ * @param headers additional request headers
  */
 public record Mutation(
         String verb,
@@ -22,11 +22,11 @@ public record Mutation(
         Map<String, String> headers) {
 
     /**
-     * The object that changes.
+     * The target of a mutation.
      *
      * @param kind "policy", "queue", …
-     * @param vhost empty for an object of the whole cluster
-     * @param statePath the path of its current state, which the history records; null when there is none
+     * @param vhost empty for a cluster-wide object
+     * @param statePath the path from which the history reads the object's state; null if there is none
      */
     public record Subject(
             String kind,
@@ -34,28 +34,27 @@ public record Mutation(
             String name,
             @Nullable ControlPath statePath) {}
 
-    /** Creates or replaces the object at its own path. */
+    /** Creates or replaces the object at the given path. */
     public static Mutation put(String kind, String vhost, String name, ControlPath path, Object body) {
         return new Mutation("save", new Subject(kind, vhost, name, path), "PUT", path, body, Map.of());
     }
 
-    /** Deletes the object at its own path. */
     public static Mutation delete(String kind, String vhost, String name, ControlPath path) {
         return new Mutation("delete", new Subject(kind, vhost, name, path), "DELETE", path, null, Map.of());
     }
 
-    /** Any other action, such as a purge or an import. */
+    /** Creates a mutation for any other action, such as a purge or an import. */
     public static Mutation action(
             String verb, Subject subject, String method, ControlPath path, @Nullable Object body) {
         return new Mutation(verb, subject, method, path, body, Map.of());
     }
 
-    /** The same change with one more query parameter. */
+    /** Returns a copy with an additional query parameter. */
     public Mutation with(String parameter, String value) {
         return new Mutation(verb, subject, method, path.with(parameter, value), body, headers);
     }
 
-    /** The same change with one more header. */
+    /** Returns a copy with an additional header. */
     public Mutation withHeader(String name, String value) {
         Map<String, String> combined = new HashMap<>(headers);
         combined.put(name, value);

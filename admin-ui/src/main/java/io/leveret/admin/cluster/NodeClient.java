@@ -41,14 +41,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends requests to the control API of the nodes, and starts with the node that answered last.
+ * Sends requests to the nodes' control API, starting with the node that responded last.
  *
- * <p>A node that cannot be reached or answers 503 has done nothing, so the next node is tried, each at most once. A
- * query that gets no answer in time also goes to the next node. A change that gets no answer in time is not sent again,
- * because the node may have made it.
+ * <p>If a node is unreachable or responds with 503, it has done nothing, so the next node is tried, each at most once.
+ * A query that times out also fails over. A change that times out is not retried, because the node may have applied it.
  *
- * <p>A login goes to the next node if this one cannot reach the authentication backend. A slow login does not, as long as its
- * node responds: the backend may have counted a wrong password already.
+ * <p>A login fails over if the node cannot reach the authentication backend. A slow login does not, as long as its node
+ * is responsive, because the backend may already have counted a wrong password.
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final int INTERNAL_SERVER_ERROR = 500;
@@ -61,7 +60,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     private static final List<ControlPath> BACKEND_PROBES =
             List.of(ControlPath.of("auth-backends"), ControlPath.of("node", "auth-backends"));
 
-    /** About a hundred objects. */
+    /** An import gets one additional timeout period per this many bytes (about a hundred objects). */
     private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
 
     private final List<String> nodes;
@@ -147,7 +146,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                         .asString("");
     }
 
-    /** One object, unless its JSON is longer. A tree takes several times the memory of its text. */
+    /** Fetches an object, or returns empty if its JSON exceeds the limit. Parsing multiplies the memory use. */
     public Optional<JsonNode> getIfSmall(ControlPath path, int maxBytes) {
         byte[] body = requireSuccess(send(new Call("GET", path, new byte[0], Map.of(), false)))
                 .body();
@@ -171,7 +170,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
         byte[] body = requireSuccess(response).body();
         return Optional.of(parse(() -> json.readValue(body, AuthenticatedUser.class), AUTHENTICATE))
-                // An older node takes every secret for a password.
+                // An older node treats every credential as a password.
                 .filter(user -> kind == LoginKind.PASSWORD || user.external() != null);
     }
 
@@ -183,7 +182,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return new CommandResponse(response.status(), response.header("Location"), bodyAsString(response));
     }
 
-    /** Asks the other nodes in turn. Later requests start with the first whose answer passes the test. */
+    /** Queries the other nodes in turn, and prefers the first whose response passes the test from now on. */
     <T> void switchPreferredNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
         int first = preferredIndex.get();
@@ -219,7 +218,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         throw new BrokerUnavailableException("no node is available: " + String.join("; ", errors));
     }
 
-    /** Returns null when the node has done nothing, so that the next one may be tried. */
+    /** Returns null if the request had no effect on the node, so that the next node may be tried. */
     private @Nullable ControlResponse tryNode(String node, Call call, List<String> errors) {
         try {
             ControlRequest request = ControlRequest.of(
@@ -231,7 +230,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 errors.add(node + ": " + parseError(response).reason());
                 return null;
             }
-            // A node may fail after it has made the change.
+            // A node may fail after it has applied the change.
             if (response.status() == GATEWAY_TIMEOUT
                     || (response.status() == INTERNAL_SERVER_ERROR && call.isChange())) {
                 throw new UnknownOutcomeException(parseError(response).reason());
@@ -256,14 +255,17 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
     }
 
-    /** Gives the backends the command timeout, but a silent node only the query timeout: each API request begins with a login. */
+    /**
+     * Waits up to the command timeout for the backends, but only the query timeout for an unresponsive node, because
+     * every API request starts with a login.
+     */
     private ControlResponse awaitBackends(ControlRequest request) throws IOException {
         CompletableFuture<ControlResponse> pending = client.sendAsync(request, http);
         ControlResponse response = awaitResponse(settings.connectTimeout(), pending);
         if (response != null) {
             return response;
         }
-        // Throws if it is the node that is silent.
+        // Probe the node. This throws if the node itself is unresponsive.
         client.send(
                 ControlRequest.of(request.address(), "GET", MEMBERS.target(), new byte[0], settings.queryTimeout()),
                 http);
@@ -279,7 +281,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return isBackendDown(response) ? requireSuccess(response) : response;
     }
 
-    /** Null if there is no response yet. */
+    /** Returns null if no response arrives within the timeout. */
     private static @Nullable ControlResponse awaitResponse(Duration timeout, CompletableFuture<ControlResponse> pending)
             throws IOException {
         try {
@@ -297,9 +299,9 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
     }
 
-    /** The time for definitions grows with the file, because the node answers when all objects are there. */
+    /** The timeout of an import grows with its size, because the node responds only once all objects exist. */
     private Duration timeout(Call call) {
-        // A step of a verification waits for the replication link.
+        // A standby verification step waits for the replication link.
         boolean isVerifying =
                 call.method().equals("POST") && call.path().segments().indexOf("standby") == 0;
         Duration baseTimeout = call.isChange() || isVerifying || call.waitsForBackends()

@@ -14,10 +14,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Follows the state of the nodes, also while nobody looks at a page. The metadata has no time for the loss of a node,
- * and without a majority it does not even record the loss. So the admin notes the time itself.
+ * Polls the state of the nodes, even while no page is open, and records when each one went down. The metadata has no
+ * timestamp for that, and without a majority it does not record the loss at all.
  *
- * <p>Any thread. Bound: one entry for each node.
+ * <p>Thread-safe. Bound: one entry per node.
  */
 @Component
 @Lazy(false)
@@ -26,7 +26,7 @@ public class NodeMonitor {
     private static final long POLL_INTERVAL_MILLIS = 5_000;
     private static final ControlPath NODES = ControlPath.of("nodes");
 
-    /** After a longer time without an answer, the admin cannot tell when a node went down. */
+    /** After a longer gap between successful polls, the time at which a node went down is unknown. */
     private static final Duration MAX_POLL_GAP = Duration.ofMinutes(1);
 
     private final NodeClient client;
@@ -39,12 +39,12 @@ public class NodeMonitor {
         this.clock = clock;
     }
 
-    /** Asks a node for the state of all. */
+    /** Fetches the current state of all nodes. */
     public ClusterState read() {
         return updateState(client.list(NODES, NodeView.class));
     }
 
-    /** A node that is cut off takes all others for down. The admin then turns to one that has the majority. */
+    /** An isolated node reports all others as down. In that case, switch to a node in the majority. */
     @Scheduled(initialDelay = POLL_INTERVAL_MILLIS, fixedDelay = POLL_INTERVAL_MILLIS)
     void poll() {
         try {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Reads the list of queues in parts: see docs/operating/management-ui.md.
+ * Fetches the queue list piecewise: see docs/operating/management-ui.md.
  *
- * <p>The bar needs the groups at every refresh of every user. They are used for five times as long as they took to
- * read. A small cluster is therefore shown up to date, and a large one spends little time on the management UI. A change made
- * through this admin clears them. Any thread.
+ * <p>The status bar needs the queue groups on every page refresh, so they are cached for five times as long as they
+ * took to fetch. A small cluster is therefore shown up to date, and a large one spends little time on the management
+ * UI. A change made through this admin clears the cache. Thread-safe.
  */
 @Component
 public class QueueList implements ClusterCache {
@@ -37,7 +37,6 @@ public class QueueList implements ClusterCache {
         this.clock = clock;
     }
 
-    /** Identifies a queue. */
     public record Key(String vhost, String name) implements Named {
         static Key of(QueueView queue) {
             return new Key(queue.vhost(), queue.name());
@@ -46,7 +45,7 @@ public class QueueList implements ClusterCache {
 
     private record CachedGroups(List<QueueGroup> groups, long expiresAtMillis) {}
 
-    /** All queues. Concurrent callers wait for one reading, and get the same list. */
+    /** Returns all queues in groups, possibly from the cache. Concurrent callers share one fetch. */
     public synchronized List<QueueGroup> groups() {
         long start = clock.millis();
         CachedGroups cached = cache;
@@ -60,17 +59,17 @@ public class QueueList implements ClusterCache {
         return groups;
     }
 
-    /** All queues as they are now. */
+    /** Fetches all queues in groups, bypassing the cache. */
     public List<QueueGroup> freshGroups() {
         return queries.list(BASE_PATH.plus("groups"), QueueGroup.class);
     }
 
-    /** One figure of all queues. */
+    /** Fetches one metric for all queues. */
     public QueueValues values(QueueMeasure measure) {
         return queries.get(BASE_PATH.plus("values", measure.word()), QueueValues.class);
     }
 
-    /** These queues with their figures, in the same order. Deleted ones are left out. */
+    /** Fetches the given queues with their statistics, in the same order. Deleted queues are omitted. */
     public List<QueueView> rows(List<Key> keys) {
         QueueNames names = new QueueNames(keys.stream()
                 .collect(Collectors.groupingBy(Key::vhost, Collectors.mapping(Key::name, Collectors.toList()))));

@@ -6,11 +6,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Cuts the names of a cluster's nodes for narrow columns: all at the same place, and so that no two are equal. Pure. */
+/** Abbreviates node names for narrow columns, using the same rule for all and keeping them unique. Deterministic. */
 final class ShortNames {
     private ShortNames() {}
 
-    /** The short names, by the whole ones. Empty if the names cannot be cut. */
+    /** Maps full names to short names. Returns an empty map if no abbreviation is unique. */
     static Map<String, String> of(List<String> nodes) {
         return Stream.<UnaryOperator<String>>of(ShortNames::withoutHost, ShortNames::withoutDomain)
                 .filter(shortener -> nodes.stream().map(shortener).distinct().count() == nodes.size())
@@ -24,7 +24,7 @@ final class ShortNames {
         return at > 0 ? node.substring(0, at) : node;
     }
 
-    /** An IP address has no domain. */
+    /** Strips the domain from the host, unless the host is an IP address. */
     private static String withoutDomain(String node) {
         int dot = node.indexOf('.', node.indexOf('@'));
         return dot < 0 || node.matches(".*@[0-9.]+") ? node : node.substring(0, dot);

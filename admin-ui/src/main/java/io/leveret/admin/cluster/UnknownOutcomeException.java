@@ -1,6 +1,6 @@
 package io.leveret.admin.cluster;
 
-/** A change was sent, but no answer came. The node may have made the change, or may still make it. */
+/** Thrown when a change was sent but no response arrived. The node may have applied it, or may still do so. */
 public final class UnknownOutcomeException extends RuntimeException {
     public UnknownOutcomeException(String message) {
         super(message);

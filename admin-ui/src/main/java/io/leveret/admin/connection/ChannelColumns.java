@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The columns of the list of channels, and how each is sorted. */
+/** The columns of the channel list and their sort orders. */
 final class ChannelColumns {
     static final List<ColumnSelection.Column> AVAILABLE = List.of(
             ColumnSelection.visibleByDefault("vhost", "Virtual host"),

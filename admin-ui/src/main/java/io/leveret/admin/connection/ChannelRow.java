@@ -4,13 +4,13 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 
-/** A channel in the list. */
+/** A row of the channel list. */
 public record ChannelRow(ChannelView channel) {
     public String name() {
         return channel.name();
     }
 
-    /** Messages per second, as a cell shows them. */
+    /** Returns the formatted rate in messages per second. */
     public String rate(MessageStats.Counter counter) {
         return Formats.rate(perSecond(counter));
     }

@@ -23,10 +23,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestHeader;
 
-/** /api/connections, /api/channels, /api/consumers. Users without the tag monitoring see only their own. */
+/** Serves /api/connections, /api/channels and /api/consumers. Users without the monitoring tag see only their own. */
 @Api
 class ConnectionApi {
-    /** The state of a connection that is already being closed. A node answers 404 to closing it again. */
+    /** The state of a connection that is already closing. Closing it again results in 404. */
     private static final String CLOSING = "closing";
 
     private final BrokerQueries queries;
@@ -61,7 +61,7 @@ class ConnectionApi {
                         .toList());
     }
 
-    /** A connection in the list of one user's connections, which has only these fields. */
+    /** The reduced view of a connection that is returned when listing by user name. */
     private record TrackedConnection(String name, String vhost, String user, String node) {}
 
     @DeleteMapping("/connections/username/{name}")
@@ -80,7 +80,7 @@ class ConnectionApi {
         return ResponseEntity.noContent().build();
     }
 
-    /** Ignores a connection that has ended since it was listed, so that the others are still closed. */
+    /** Ignores a connection that has closed since it was listed, so that the remaining ones are still closed. */
     private void closeIfOpen(ConnectionView connection, String reason) {
         try {
             commands.apply(ConnectionMutations.close(connection, reason));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The columns of the list of connections, and how each is sorted. */
+/** The columns of the connection list and their sort orders. */
 final class ConnectionColumns {
     static final List<ColumnSelection.Column> AVAILABLE = List.of(
             ColumnSelection.visibleByDefault("vhost", "Virtual host"),

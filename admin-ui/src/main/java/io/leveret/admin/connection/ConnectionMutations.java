@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.view.ConnectionView;
 
-/** Builds the change that closes a connection, for the API and the management UI. */
+/** Builds the mutation that closes a connection, for the HTTP API and the management UI. */
 final class ConnectionMutations {
     private ConnectionMutations() {}
 

@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The lists of connections and channels. */
+/** Serves the connection and channel list pages. */
 @Page
 class ConnectionPages {
     private final BrokerQueries queries;

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A connection in the list. */
+/** A row of the connection list. */
 public record ConnectionRow(ConnectionView connection, Clock clock) {
     public String name() {
         return connection.name();
@@ -37,7 +37,7 @@ public record ConnectionRow(ConnectionView connection, Clock clock) {
         return connection.timeout() == 0 ? "none" : "every " + connection.timeout() + " s";
     }
 
-    /** Version and cipher of TLS; {@code none} without it. */
+    /** Returns the TLS version and cipher, or {@code none} for a plain connection. */
     public String tls() {
         return connection.isTls() ? connection.tlsProtocol() + ", " + connection.tlsCipher() : "none";
     }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A counter of messages, as the pages of connections and channels list it. */
+/** A row of the message counter table on the connection and channel pages. */
 public record CounterRow(String name, String total, String perSecond) {
     static List<CounterRow> of(@Nullable MessageStats stats) {
         List<CounterRow> list = new ArrayList<>();

@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 
-/** The page of one connection, and the page of one channel. */
+/** Serves the detail pages of connections and channels. */
 @Page
 class DetailPages {
     private final BrokerQueries queries;
@@ -80,7 +80,7 @@ class DetailPages {
         }
     }
 
-    /** The client's properties, with its capabilities on one line. */
+    /** Formats the client properties for display, with the capabilities joined on one line. */
     private static Map<String, String> formatClientProperties(Map<String, Object> properties) {
         Map<String, String> formatted = new TreeMap<>();
         properties.forEach((name, value) -> {

@@ -20,7 +20,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/standby: the commands of {@code leveretctl standby}. RabbitMQ has no such paths. */
+/** Serves /api/standby, which offers the commands of {@code leveretctl standby}. RabbitMQ has no equivalent. */
 @Api
 class StandbyApi {
     private final BrokerQueries queries;

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A vhost of a pair, as the page shows it. */
+/** A vhost that is replicated between two clusters, formatted for display. */
 public record VhostRow(StandbyView view) {
     private static final int MAX_QUEUES = 100;
     private static final long FRACTIONAL_LAG_LIMIT_MILLIS = 10_000;
@@ -84,7 +84,7 @@ public record VhostRow(StandbyView view) {
                 : link.switchover() == null ? link.reason() : "A switchover waits for " + link.switchover();
     }
 
-    /** Those that are furthest behind. */
+    /** Returns the queues with the largest lag. */
     public List<PassiveQueue> queues() {
         return allQueues().stream()
                 .sorted(Comparator.comparingLong(

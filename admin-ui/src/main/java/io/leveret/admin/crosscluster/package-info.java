@@ -1,4 +1,4 @@
-/** The replication between an active and a passive cluster. */
+/** The HTTP API and page for replication between an active and a passive cluster. */
 @NullMarked
 package io.leveret.admin.crosscluster;
 

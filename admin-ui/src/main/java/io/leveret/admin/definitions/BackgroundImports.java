@@ -12,18 +12,19 @@ import org.springframework.security.concurrent.DelegatingSecurityContextExecutor
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the import of the page in a thread of its own, so that no proxy gives up on the browser's request. The node
- * finishes an import also if this admin ends. Any thread. Bound: one import at a time, and the outcome of the last one.
+ * Runs an import from the UI on a background thread, so that no proxy times out the browser's request. The node
+ * finishes the import even if this admin exits. Thread-safe. Bound: one import at a time, and the outcome of the last
+ * one.
  */
 @Component
 class BackgroundImports {
-    /** Most files are imported within this time, and their users see no progress. */
+    /** Most imports finish within this time, so no progress page is needed. */
     private static final int INITIAL_WAIT_SECONDS = 2;
 
     private final Executor executor;
     private @Nullable ImportTask lastImport;
 
-    /** @param outcome the attributes with which the page shows it */
+    /** @param outcome the model attributes that display the result */
     private record ImportTask(String user, CompletableFuture<Map<String, Object>> outcome) {}
 
     BackgroundImports() {
@@ -32,7 +33,7 @@ class BackgroundImports {
         executor = new DelegatingSecurityContextExecutor(taskExecutor);
     }
 
-    /** Starts an import as the user of this request, and waits a moment for it. @return false while another one runs */
+    /** Starts an import as the current user, and waits briefly for it. Returns false if one is already running. */
     boolean start(String user, Supplier<Map<String, Object>> task) {
         CompletableFuture<Map<String, Object>> outcome;
         synchronized (this) {
@@ -48,12 +49,12 @@ class BackgroundImports {
         return true;
     }
 
-    /** Whether this user has yet to see the outcome of an import. */
+    /** Whether this user has started an import and not yet seen its outcome. */
     synchronized boolean hasImportFor(String user) {
         return lastImport != null && lastImport.user.equals(user);
     }
 
-    /** The outcome of this user's import, once; empty if there is none yet. Throws what the import has thrown. */
+    /** Removes and returns the outcome of this user's import, or an empty map if none is ready. Rethrows a failure. */
     synchronized Map<String, Object> takeOutcome(String user) {
         ImportTask task = lastImport;
         if (task == null || !task.user.equals(user) || !task.outcome.isDone()) {

@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.multipart.MultipartFile;
 
-/** /api/definitions: exports and imports everything that is declared, as one file. */
+/** Serves /api/definitions, which exports and imports all definitions as one file. */
 @Api
 class DefinitionsApi {
     private final BrokerQueries queries;
@@ -80,7 +80,7 @@ class DefinitionsApi {
         return DefinitionsUpload.importsInProgress(queries);
     }
 
-    /** The upload of a web form or of {@code curl -F}. The part with the file may have any name. */
+    /** Handles a multipart upload from a web form or {@code curl -F}. The file part may have any name. */
     @PostMapping(
             path = {"/definitions", "/all-configuration", "/definitions/{vhost}"},
             consumes = MediaType.MULTIPART_FORM_DATA_VALUE)
@@ -99,7 +99,7 @@ class DefinitionsApi {
         return importDefinitions(vhost, file, request);
     }
 
-    /** Any value but "false" counts, so that a dry run never becomes an import by its spelling. */
+    /** Treats any value other than "false" as true, so that a typo cannot turn a dry run into an import. */
     private static boolean isEnabled(HttpServletRequest request, String parameter) {
         String value = request.getParameter(parameter);
         return value != null && !value.equals("false");

@@ -9,28 +9,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A definitions file that a user has sent.
+ * An uploaded definitions file.
  *
- * @param vhost where its objects go; empty for the whole cluster
+ * @param vhost the target vhost, or empty for the whole cluster
  */
 record DefinitionsUpload(String vhost, Map<String, Object> definitions) {
-    /** The imports that the nodes are making. */
     static List<ImportProgress> importsInProgress(BrokerQueries queries) {
         return queries.list(ControlPath.of("imports"), ImportProgress.class);
     }
 
-    /** Asks what an import would do. That is no change, so the history does not have it. */
+    /** Previews the import. This is a query, so it is not recorded in the history. */
     ImportReport dryRun(BrokerQueries queries) {
         return queries.query(path().with("dry-run", "true"), definitions, ImportReport.class);
     }
 
-    /** The import whose answer has no body. */
+    /** Returns an import mutation whose response has no body. */
     Mutation plainImport() {
         return Mutation.action(
                 "import", new Mutation.Subject("definitions", vhost, "all", path()), "POST", path(), definitions);
     }
 
-    /** The import whose answer is its report. */
+    /** Returns an import mutation whose response contains the import report. */
     Mutation importWithReport() {
         return plainImport().with("report", "true");
     }

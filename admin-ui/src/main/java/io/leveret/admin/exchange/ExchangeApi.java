@@ -31,7 +31,7 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** /api/exchanges. The default exchange is {@code amq.default} in a path. */
+/** Serves /api/exchanges. In a path, the default exchange is named {@code amq.default}. */
 @Api
 class ExchangeApi {
     private final BrokerQueries queries;
@@ -102,7 +102,7 @@ class ExchangeApi {
         return publishMessage(vhost, name, body);
     }
 
-    /** Two slashes name the default exchange, whose name is empty. */
+    /** Publishes to the default exchange, whose empty name results in a double slash. */
     @PostMapping("/exchanges/{vhost}//publish")
     ResponseEntity<Object> publish(@PathVariable String vhost, @RequestBody(required = false) byte @Nullable [] body) {
         return publishMessage(vhost, Formats.DEFAULT_EXCHANGE, body);
@@ -124,7 +124,7 @@ class ExchangeApi {
                 encoding);
         CommandResponse response = commands.apply(ExchangeMutations.publish(vhost, name, request));
         Map<String, Object> outcome = Json.parseObject(response.body());
-        // Clients compare the answer with {"routed":true}, so "confirmed" is only added when it is false.
+        // Clients compare the response with {"routed":true}, so include "confirmed" only when it is false.
         outcome.remove("confirmed", true);
         if (outcome.containsKey("confirmed")) {
             outcome.put("error", "rejected");
@@ -134,7 +134,7 @@ class ExchangeApi {
         return ResponseEntity.status(response.status()).body(outcome);
     }
 
-    /** Line breaks are allowed, because the command base64 writes them. So is missing padding, unlike in RabbitMQ. */
+    /** Allows line breaks, which the base64 command emits, and, unlike RabbitMQ, missing padding. */
     private static String normalizeBase64(String payload) {
         String stripped = payload.replaceAll("[ \\t\\r\\n]+", "");
         JsonBody.requireBase64(stripped);

@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Deletes an exchange, after a page has shown what is lost with it. */
+/** Deletes an exchange after a confirmation page that lists the bindings to be deleted with it. */
 @Page
 class ExchangeDeletionPage {
     private static final String PATH = "/exchange/delete";
@@ -56,7 +56,7 @@ class ExchangeDeletionPage {
         return "exchange/delete";
     }
 
-    /** @param seen the number of bindings that the user has agreed to lose */
+    /** @param seen the number of bindings that were shown on the confirmation page */
     @PostMapping(PATH)
     String delete(
             @RequestParam String in,
@@ -82,13 +82,13 @@ class ExchangeDeletionPage {
         return "redirect:/exchanges";
     }
 
-    /** The number of bindings from and to an exchange, and those that the page shows. */
+    /** The total number of bindings from and to an exchange, and the first few for display. */
     private record Bindings(int size, List<BindingView> first) {}
 
     private Bindings bindings(String vhost, String name) {
         ControlPath path = ExchangeMutations.path(vhost, name);
         BindingPage outgoing = queries.get(ExchangeMutations.outgoingBindingsPath(path, "", 1), BindingPage.class);
-        // One that leads back to the exchange is in both lists.
+        // A binding from the exchange to itself appears in both lists.
         List<BindingView> incoming = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                 .filter(binding -> !binding.source().equals(name))
                 .toList();

@@ -5,7 +5,7 @@ import io.leveret.admin.web.form.ArgumentEditor.Group;
 import io.leveret.admin.web.form.ArgumentEditor.Hint;
 import java.util.List;
 
-/** The arguments that the form “Add a new exchange” offers. */
+/** The arguments suggested by the “Add a new exchange” form. */
 final class ExchangeHints {
     static final ArgumentEditor EDITOR = new ArgumentEditor(List.of(
             new Group(

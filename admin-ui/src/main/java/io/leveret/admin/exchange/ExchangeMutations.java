@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.control.ExchangeDeclaration;
 import io.leveret.model.control.PublishRequest;
 
-/** Builds the changes of exchanges, for the API and the management UI. */
+/** Builds exchange mutations for the HTTP API and the management UI. */
 final class ExchangeMutations {
     private static final String KIND = "exchange";
 
@@ -15,7 +15,10 @@ final class ExchangeMutations {
         return ControlPath.of("exchanges", vhost, name);
     }
 
-    /** A page of the bindings from an exchange, whose destination or routing key has the text. There may be one for each queue. */
+    /**
+     * Returns the path of one page of an exchange's outgoing bindings, filtered by destination or routing key. They are
+     * paged because there may be one per queue.
+     */
     static ControlPath outgoingBindingsPath(ControlPath exchange, String filter, int page) {
         return exchange.plus("bindings", "source", "page")
                 .with("page", Integer.toString(page))

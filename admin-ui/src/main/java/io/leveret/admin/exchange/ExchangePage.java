@@ -39,7 +39,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import tools.jackson.databind.JsonNode;
 
-/** The page of one exchange: its publishers, its bindings, and the actions on it. */
+/** Serves the detail page of an exchange, with its publishers, bindings and actions. */
 @Page
 class ExchangePage {
     private final BrokerQueries queries;
@@ -50,7 +50,7 @@ class ExchangePage {
         this.commands = commands;
     }
 
-    /** One end of a binding. */
+    /** A binding, with a link to the page of its other end. */
     public record BindingRow(BindingView binding, String link) {
         static BindingRow to(BindingView binding) {
             return new BindingRow(
@@ -85,7 +85,7 @@ class ExchangePage {
         return page(vhost, name, frame, model);
     }
 
-    /** Takes the name from the query, for names that cannot be part of a path. */
+    /** Takes the name as a query parameter, for names that cannot appear in a path. */
     @GetMapping("/exchange")
     String exchangeByQuery(
             @RequestParam String vhost,

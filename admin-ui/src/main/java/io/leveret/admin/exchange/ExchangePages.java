@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The list of exchanges. */
+/** Serves the exchange list page. */
 @Page
 class ExchangePages {
     private static final TableList.Columns<ExchangeRow> COLUMNS = new TableList.Columns<>(
@@ -60,7 +60,7 @@ class ExchangePages {
         this.commands = commands;
     }
 
-    /** An exchange in the list. */
+    /** A row of the exchange list. */
     public record ExchangeRow(ExchangeView exchange) {
         public String name() {
             return exchange.name();

@@ -1,4 +1,4 @@
-/** Exchanges. */
+/** The HTTP API and pages for exchanges. */
 @NullMarked
 package io.leveret.admin.exchange;
 

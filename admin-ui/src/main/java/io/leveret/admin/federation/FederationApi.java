@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 
-/** /api/federation-links: how the links to other brokers are doing. */
+/** Serves /api/federation-links, the status of federation links. */
 @Api
 class FederationApi {
     private final BrokerQueries queries;
@@ -53,7 +53,7 @@ class FederationApi {
                 .toList();
     }
 
-    /** @param node as RabbitMQ's clients send it; the link is found wherever it runs */
+    /** @param node sent by RabbitMQ clients but ignored, because the link is found on any node */
     @DeleteMapping("/federation-links/vhost/{vhost}/{id}/{node}/restart")
     @RequiresTag(Tag.POLICYMAKER)
     ResponseEntity<Object> restart(@PathVariable String vhost, @PathVariable String id, @PathVariable String node) {

@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.control.Value;
 import java.util.Map;
 
-/** The changes to upstreams and links. The definition of an upstream is a parameter. */
+/** Builds mutations of federation upstreams and links. An upstream is stored as a runtime parameter. */
 final class FederationMutations {
     private static final String COMPONENT = "federation-upstream";
 
@@ -23,7 +23,6 @@ final class FederationMutations {
         return Mutation.delete(COMPONENT, vhost, name, path(vhost, name));
     }
 
-    /** @param linkId of the link */
     static Mutation restart(String vhost, String linkId) {
         return Mutation.action(
                 "restart",

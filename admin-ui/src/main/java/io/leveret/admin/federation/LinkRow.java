@@ -5,9 +5,9 @@ import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.FederationLinkView;
 
-/** A link as the list shows it. */
+/** A row of the federation link list. */
 public record LinkRow(FederationLinkView link, ClusterState cluster) {
-    /** {@code exchange orders} */
+    /** Describes the local end of the link, such as {@code exchange orders}. */
     public String here() {
         return link.queue() != null ? "queue " + link.queue() : "exchange " + link.exchange();
     }
@@ -29,7 +29,7 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
         };
     }
 
-    /** {@code 1,204, the last at 2026-03-12 09:14:03} */
+    /** Describes the messages moved so far, such as {@code 1,204, the last at 2026-03-12 09:14:03}. */
     public String moved() {
         String count = Formats.number(link.moved());
         return link.movedAt() == null ? count : count + ", the last at " + link.movedAt();

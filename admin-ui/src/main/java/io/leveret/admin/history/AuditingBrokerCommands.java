@@ -25,11 +25,11 @@ import org.springframework.transaction.TransactionException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Notes every change in the history: once before it is sent, and once with its result. So there is a row even if no node
- * records the change, because none is reached, or it runs release 1.0.0.
+ * Records every change in the history, first before it is sent and then with its result. A row therefore exists even if
+ * no node records the change, because none is reachable or the node runs release 1.0.0.
  *
- * <p>A failure of the history's database must not stop an operator. The change is then made without a record, and the
- * log says so.
+ * <p>A failure of the history database must not block an operator. In that case the error is logged, and the change is
+ * applied unrecorded.
  */
 @Component
 @Primary
@@ -77,7 +77,7 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
     }
 
-    /** Clears the caches whatever the result is, because even a change without an answer may have been made. */
+    /** Always clears the caches, because even a change that got no response may have been applied. */
     private CommandResponse send(Mutation mutation) {
         try {
             return nodeClient.apply(mutation);
@@ -86,7 +86,7 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
     }
 
-    /** The current definition of the object; null when it does not exist. */
+    /** Returns the object's current definition as JSON, or null if it does not exist. */
     private @Nullable String fetchCurrentState(Mutation mutation) {
         ControlPath statePath = mutation.subject().statePath();
         if (statePath == null) {

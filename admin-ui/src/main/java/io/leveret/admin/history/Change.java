@@ -20,16 +20,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the history: the copy of an entry of the timeline, or this admin's own record of a change that it has sent. The latter
- * stays if no node recorded the change.
+ * A history row: either a copy of a timeline entry, or this admin's local record of a change that it sent. The local
+ * record remains if no node recorded the change.
  */
 @Entity
 @Table(name = "change_made")
 public class Change {
-    /** The topic of the rows that only this admin has. */
+    /** The topic of rows that exist only in this admin's database. */
     static final String LOCAL = "local";
 
-    /** The result. A change that stays {@code STARTED} was interrupted by the end of the admin. */
+    /** The result of a change. A row remains {@code STARTED} if the admin stopped before the change completed. */
     public enum Outcome {
         STARTED,
         DONE,
@@ -75,7 +75,7 @@ public class Change {
 
     private @Nullable String reason;
 
-    /** Null in the rows of release 1.0.0, as is the topic. */
+    /** Null in rows written by release 1.0.0, as is {@code topic}. */
     @Column(name = "entry_id")
     private @Nullable String entryId;
 
@@ -87,11 +87,11 @@ public class Change {
     @Column(name = "queues_json")
     private @Nullable String queues;
 
-    /** {@link TimelineEntry#order}. */
+    /** The sort key, from {@link TimelineEntry#order}. */
     @Column(name = "listed_at", nullable = false)
     private Instant listedAt = Instant.EPOCH;
 
-    /** Also used by JPA. */
+    /** Required by JPA. */
     protected Change() {}
 
     Change(String entryId, Instant madeAt, String userName, String via, Mutation mutation, @Nullable String before) {
@@ -113,7 +113,7 @@ public class Change {
         name = action.name();
     }
 
-    /** Makes this row the copy of an entry. */
+    /** Overwrites this row with the contents of a timeline entry. */
     Change copyFrom(TimelineEntry entry) {
         entryId = entry.id();
         topic = entry.topic();
@@ -138,12 +138,12 @@ public class Change {
         return !node.isEmpty();
     }
 
-    /** Of the versions that several nodes have recorded, the one that sorts first stays. */
+    /** If several nodes have recorded the same entry, the version that sorts first wins. */
     boolean isSupersededBy(TimelineEntry entry) {
         return topic != null && (!isImported() || entry.order() < listedAt.toEpochMilli());
     }
 
-    /** The kind is left out, because the pages of release 1.0.0 have other words for some. */
+    /** Ignores the kind, because the pages of release 1.0.0 name some kinds differently. */
     boolean isSameRequest(TimelineEntry entry) {
         TimelineEntry.Action action = entry.action();
         return userName.equals(entry.author().user())
@@ -152,7 +152,7 @@ public class Change {
                 && (vhost.equals(action.vhost()) || action.vhost().isEmpty());
     }
 
-    /** Gives a row of release 1.0.0 the id of the entry for the same request. */
+    /** Links a row written by release 1.0.0 to the timeline entry for the same request. */
     Change linkTo(TimelineEntry entry) {
         entryId = entry.id();
         return this;
@@ -174,7 +174,7 @@ public class Change {
                 queues == null ? List.of() : List.of(Json.fromTree(Json.parse(queues), QueueSet[].class)));
     }
 
-    /** The id in the timeline, or else the number of the row. */
+    /** Returns the timeline entry's id, or the row id if there is none. */
     String entryId() {
         return entryId == null ? String.valueOf(id) : entryId;
     }

@@ -10,7 +10,7 @@ import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The table of changes and events. */
+/** Repository for history rows, which hold changes and cluster events. */
 interface ChangeRepository extends JpaRepository<Change, Long> {
     List<Change> findAllBy(Pageable page);
 
@@ -24,7 +24,7 @@ interface ChangeRepository extends JpaRepository<Change, Long> {
 
     List<Change> findByEntryIdIsNullAndMadeAtBetweenOrderById(Instant from, Instant to);
 
-    /** Plain SQL, as in {@link StatisticsRepository}. */
+    /** Deletes all but the newest rows of a topic. See {@link StatisticsRepository} for why this is native SQL. */
     @Modifying
     @Transactional
     @NativeQuery("delete from change_made where topic = :topic and listed_at <= (select listed_at from change_made"

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A change or an event as a row of the history, with the keys that differ.
+ * A change or cluster event as displayed in the history, with the keys that changed.
  *
- * @param entry the part of it that the reader may see
+ * @param entry the part of the timeline entry that the current user may see
  */
 public record ChangeRow(Change change, TimelineEntry entry) {
     ChangeRow(Change change) {
         this(change, change.toEntry());
     }
 
-    /** A key whose value differs; a missing value is empty. */
+    /** A key whose value changed. A missing value is an empty string. */
     public record Difference(String key, String before, String after) {}
 
     private static final Set<String> POLICIES = Set.of("policy", "operator policy");
@@ -51,12 +51,12 @@ public record ChangeRow(Change change, TimelineEntry entry) {
         return TimelineText.summary(entry);
     }
 
-    /** An event has no outcome. */
+    /** Whether this row is a cluster event, which has no outcome. */
     public boolean isEvent() {
         return entry.topic().equals(TimelineEntry.CLUSTER);
     }
 
-    /** A line for each set of queues. */
+    /** Returns one line of text per set of affected queues. */
     public List<String> queues() {
         return entry.queues().stream().map(ChangeRow::describe).toList();
     }
@@ -110,7 +110,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
                 && !differences().isEmpty();
     }
 
-    /** The policy before this change. */
+    /** Returns the version of the policy before this change. */
     public PolicyVersion earlier() {
         return new PolicyVersion(
                 change.kind().equals("policy") ? "policies" : "operator-policies",
@@ -126,7 +126,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
         return change.after() == null ? "Undo: create it again" : "Undo: restore the previous version";
     }
 
-    /** Every key whose value differs before and after. The definition of a policy is compared key by key. */
+    /** Returns the keys whose values changed. A policy's definition is compared key by key. */
     public List<Difference> differences() {
         if (!isDone()) {
             return List.of();

@@ -13,7 +13,7 @@ import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
 import org.springframework.stereotype.Component;
 
-/** Reads the changes and events. It first fetches what is new, so that every admin gives the same answer. */
+/** Reads changes and events. It imports new timeline entries first, so that all admins return the same result. */
 @Component
 public class History implements DeletionLog {
     private static final Sort NEWEST_FIRST = Sort.by(Sort.Direction.DESC, "listedAt", "id");
@@ -27,13 +27,15 @@ public class History implements DeletionLog {
         this.importer = importer;
     }
 
-    /** All objects if {@code kind} is empty, and otherwise all of that kind if {@code name} is empty. */
+    /**
+     * A history filter. An empty {@code kind} selects everything, and an empty {@code name} all objects of the kind.
+     */
     record Selection(String kind, String vhost, String name) {}
 
-    /** @param isCurrent false if no node has confirmed that there is nothing newer */
+    /** @param isCurrent false if the rows may be stale because the timeline could not be fetched */
     record Listing(List<ChangeRow> rows, boolean isCurrent) {}
 
-    /** The last rows, the newest first, as an administrator may see them. */
+    /** Returns the latest rows, newest first, without access filtering. */
     public List<ChangeRow> newest(int count) {
         importer.catchUp();
         return changes.findAllBy(PageRequest.of(0, count, NEWEST_FIRST)).stream()
@@ -41,7 +43,7 @@ public class History implements DeletionLog {
                 .toList();
     }
 
-    /** The last rows that the user may see, the newest first. */
+    /** Returns the latest rows that the user may see, newest first. */
     Listing listVisible(SignedInUser user, Selection selection, int count) {
         boolean isCurrent = importer.catchUp();
         List<ChangeRow> rows = new ArrayList<>();
@@ -49,7 +51,7 @@ public class History implements DeletionLog {
         Pageable page = PageRequest.of(0, user.isAdministrator() ? count : ROWS_PER_READ, NEWEST_FIRST);
         for (boolean hasMore = true; hasMore && rows.size() < count; page = page.next()) {
             List<Change> batch = readPage(selection, page);
-            // A new row moves the others into the next page.
+            // A concurrent insert shifts rows into the next page, so skip duplicates.
             batch.stream()
                     .filter(change -> seenIds.add(change.id()))
                     .forEach(change -> TimelineAccessFilter.visiblePart(change.toEntry(), user)
@@ -68,7 +70,7 @@ public class History implements DeletionLog {
                 : changes.findByKindAndVhostAndName(selection.kind(), selection.vhost(), selection.name(), page);
     }
 
-    /** @param id that of the timeline's entry, or the number of a row of this admin */
+    /** @param id a timeline entry id, or a row id that is local to this admin */
     Optional<ChangeRow> findById(String id) {
         importer.catchUp();
         return (id.matches("[0-9]{1,18}") ? changes.findById(Long.parseLong(id)) : changes.findByEntryId(id))
@@ -85,7 +87,7 @@ public class History implements DeletionLog {
                     .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".")
                     .findFirst();
         } catch (DataAccessException e) {
-            // The page says what is missing all the same.
+            // The not-found page is still useful without this detail.
             return Optional.empty();
         }
     }

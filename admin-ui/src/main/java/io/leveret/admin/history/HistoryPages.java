@@ -47,8 +47,8 @@ class HistoryPages {
     }
 
     /**
-     * Sets a policy back to what it was before a change, without a question. It is for scripts:
-     * the buttons carry a {@link PolicyVersion}.
+     * Reverts a policy change without confirmation. Intended for scripts: the UI's buttons submit a
+     * {@link PolicyVersion} instead.
      */
     @PostMapping("/history/{id}/undo")
     String undo(@PathVariable String id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Writes the history. The admin notes a change before it sends it, and the node's entry later takes the place of that row. Any
- * thread. Bound: {@link #MAX_ROWS} for each topic, besides the rows of release 1.0.0.
+ * Writes history rows. The admin records a change before sending it, and the node's timeline entry later replaces that
+ * row. Thread-safe. Bound: {@link #MAX_ROWS} per topic, plus the rows written by release 1.0.0.
  */
 @Component
 class HistoryWriter {
     static final int MAX_ROWS = 10_000;
 
-    /** The clocks of an admin and a node may differ. */
+    /** Tolerance for clock skew between the admin and a node when matching a row to an entry. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
     private final ChangeRepository changes;
@@ -41,7 +41,7 @@ class HistoryWriter {
         topicsToPrune.add(topic);
     }
 
-    /** Completes a row, unless the node's entry was faster. */
+    /** Completes a row, unless the node's entry has already replaced it. */
     synchronized void complete(String entryId, Consumer<Change> update) {
         changes.findByEntryId(entryId).filter(row -> !row.isImported()).ifPresent(row -> {
             update.accept(row);
@@ -49,7 +49,7 @@ class HistoryWriter {
         });
     }
 
-    /** Stores entries of the timeline. It may be repeated. */
+    /** Stores timeline entries. Idempotent. */
     synchronized void importEntries(List<TimelineEntry> entries) {
         Map<String, Change> existingRows = new HashMap<>();
         changes.findByEntryIdIn(entries.stream().map(TimelineEntry::id).toList())
@@ -68,7 +68,10 @@ class HistoryWriter {
         changes.saveAll(changed);
     }
 
-    /** Before its upgrade, this admin may have sent the change to a node that was upgraded already. Its row stays as it is. */
+    /**
+     * Links the entry to the row that this admin wrote if it sent the change before its own upgrade to an already
+     * upgraded node. The row is otherwise unchanged. Returns whether there was such a row.
+     */
     private boolean tryLinkLegacyRow(TimelineEntry entry) {
         Change legacyRow = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? findLegacyRow(entry) : null;
         if (legacyRow != null) {

@@ -10,20 +10,19 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Removes passwords from what the history stores and shows: those in URIs, as shovels and upstreams have them, and fields
- * that are named so. More people may read the history than the objects, and for longer.
+ * Redacts passwords from the history, both in URIs (shovels, upstreams) and in fields whose name contains "password".
+ * The history has a wider audience and a longer life than the objects themselves.
  */
 final class PasswordRedactor {
     private static final String PLACEHOLDER = "(not stored)";
 
     private PasswordRedactor() {}
 
-    /** The text without passwords in URIs. */
+    /** Redacts the passwords of all URIs in the text. */
     static String redact(String text) {
         return UriPasswords.hiddenIn(text, PLACEHOLDER);
     }
 
-    /** The same JSON object without passwords. */
     static @Nullable String redactJson(@Nullable String json) {
         if (json == null) {
             return null;
@@ -33,7 +32,7 @@ final class PasswordRedactor {
         return object.toString();
     }
 
-    /** Replaces the passwords in an object or a list. */
+    /** Redacts the passwords in a JSON object or array, in place. */
     static void redactInPlace(JsonNode node) {
         if (node instanceof ObjectNode fields) {
             List<String> names = new ArrayList<>(fields.propertyNames());

@@ -7,11 +7,10 @@ import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The table of samples. */
 interface StatisticsRepository extends JpaRepository<StatisticsSample, Long> {
     List<StatisticsSample> findByTakenAtAfterOrderByTakenAt(Instant from);
 
-    /** Plain SQL, because Spring would load a parser of 500 classes for one line of JPQL. */
+    /** Uses native SQL, because Spring would load a 500-class parser for one line of JPQL. */
     @Modifying
     @Transactional
     @NativeQuery("delete from statistics_sample where taken_at < :before")

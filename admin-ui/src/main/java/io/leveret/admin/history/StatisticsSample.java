@@ -26,7 +26,7 @@ public class StatisticsSample {
     private double delivered;
     private double acked;
 
-    /** Used by JPA. */
+    /** Required by JPA. */
     protected StatisticsSample() {}
 
     StatisticsSample(Sample sample) {

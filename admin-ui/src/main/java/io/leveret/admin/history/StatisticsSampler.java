@@ -22,8 +22,9 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Measures the cluster's totals for the charts. Memory holds a sample for every five seconds of the last ten minutes
- * (fewer with many queues), and the database one for every minute of the last week. A time without an answer is a gap in the chart, not a zero.
+ * Samples the cluster totals for the charts. The last ten minutes are held in memory at five-second intervals (longer
+ * with many queues), and the last week in the database at one-minute intervals. A failed poll leaves a gap in the
+ * chart, not a zero.
  */
 @Component
 @Lazy(false)
@@ -34,13 +35,13 @@ public class StatisticsSampler {
     private static final Duration PERSIST_INTERVAL = Duration.ofMinutes(1);
     private static final Duration DATABASE_RETENTION = Duration.ofDays(7);
 
-    /** A sample reads every queue, so each so many queues leave one turn out. */
+    /** Sampling reads every queue, so one poll is skipped per this many queues. */
     private static final int QUEUES_PER_SKIPPED_POLL = 3_000;
 
-    /** A chart would draw a longer pause as a gap. */
+    /** A longer pause between samples would appear as a gap in the chart. */
     private static final int MAX_SKIPPED_POLLS = 2;
 
-    /** A chart has no room for more points. */
+    /** Maximum number of points that a chart can display. */
     private static final int MAX_POINTS = 200;
 
     private final BrokerQueries queries;
@@ -82,7 +83,7 @@ public class StatisticsSampler {
         }
     }
 
-    /** The samples of this last span of time, the oldest first, reduced to as many as a chart can show. */
+    /** Returns the samples of the given period up to now, oldest first, downsampled to fit a chart. */
     public List<StatisticsSample.Sample> samplesForLast(Duration span) {
         if (span.compareTo(MEMORY_RETENTION) <= 0) {
             Instant from = clock.instant().minus(span);
@@ -104,7 +105,6 @@ public class StatisticsSampler {
         return downsampled;
     }
 
-    /** Deletes all samples. */
     public void deleteAll() {
         synchronized (recent) {
             recent.clear();
@@ -134,7 +134,7 @@ public class StatisticsSampler {
         }
     }
 
-    /** Stores a sample, and deletes those that are a week older. */
+    /** Stores a sample, and deletes those that are more than a week older. */
     public void persist(StatisticsSample.Sample sample) {
         try {
             samples.save(new StatisticsSample(sample));

@@ -6,15 +6,15 @@ import io.leveret.model.timeline.TimelineEntry;
 import java.util.Optional;
 import java.util.Set;
 
-/** Shows a user of the timeline what they may see in the HTTP API and the other pages. Pure. */
+/** Restricts timeline entries to what the user may also see in the HTTP API and on other pages. Deterministic. */
 final class TimelineAccessFilter {
-    /** The kinds of objects that every user of their virtual host may see. */
+    /** Object kinds that are visible to every user with access to their vhost. */
     private static final Set<String> UNRESTRICTED_KINDS =
             Set.of("queue", "exchange", "binding", "policy", "operator policy", "vhost", "vhost limit");
 
     private TimelineAccessFilter() {}
 
-    /** The part of an entry that the user may see, if there is any. */
+    /** Returns the part of an entry that the user may see, or empty if there is none. */
     static Optional<TimelineEntry> visiblePart(TimelineEntry entry, SignedInUser user) {
         if (user.isAdministrator()) {
             return Optional.of(entry);

@@ -9,10 +9,10 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The timeline in the HTTP API. */
+/** Serves /api/timeline. */
 @Api
 class TimelineApi {
-    /** Set when no node has confirmed that the admin's copy is current. */
+    /** Set when the admin could not verify with a node that its copy of the timeline is current. */
     private static final String STALE_HEADER = "Leveret-Stale";
 
     private final History history;

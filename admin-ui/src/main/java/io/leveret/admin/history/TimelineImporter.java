@@ -15,14 +15,14 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 
-/** Copies the cluster's timeline into the database, where it can be read while no node answers. Any thread. */
+/** Copies the cluster's timeline into the database, so that it remains readable when no node responds. Thread-safe. */
 @Component
 @Lazy(false)
 class TimelineImporter {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineImporter.class);
     private static final long POLL_INTERVAL_MILLIS = 10_000;
 
-    /** Readers must not queue up behind a node that hangs. */
+    /** Maximum wait for the lock, so that readers do not pile up behind an unresponsive node. */
     private static final long LOCK_TIMEOUT_SECONDS = 3;
 
     private static final ControlPath TIMELINE_PATH = ControlPath.of("node", "timeline");
@@ -47,7 +47,7 @@ class TimelineImporter {
         }
     }
 
-    /** @return whether the copy has all that a node knew at the call */
+    /** Imports new entries. Returns true if the copy now has every entry that a node had when this was called. */
     boolean catchUp() {
         try {
             if (!lock.tryLock(LOCK_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {

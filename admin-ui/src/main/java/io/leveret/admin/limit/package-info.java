@@ -1,4 +1,4 @@
-/** The page of the limits of virtual hosts and users. */
+/** The page for vhost and user limits. */
 @NullMarked
 package io.leveret.admin.limit;
 

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** /api/auth: the way to log in. Unlike RabbitMQ, it keeps the client secret to itself. */
+/** Serves /api/auth, which describes the login methods. Unlike RabbitMQ, it does not expose the client secret. */
 @Api
 class AuthApi {
     private final LoginSettings settings;

@@ -18,7 +18,7 @@ import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The login form. A wrong name and a wrong password get the same message, so that nobody can find out names. */
+/** Serves the login form. An unknown user and a wrong password get the same message, to prevent user enumeration. */
 @Controller
 class LoginPage {
     private final BrokerQueries queries;

@@ -29,7 +29,10 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Sends a browser to the identity provider, and receives it again. That may happen at another admin, and needs no session. */
+/**
+ * Redirects the browser to the identity provider, and handles the callback. No session is needed, so the callback may
+ * reach a different admin.
+ */
 @Controller
 class SsoPages {
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(15);
@@ -59,7 +62,7 @@ class SsoPages {
         this.clock = clock;
     }
 
-    /** With the parameter {@code again}, the provider asks who the user is, so that one without tags can change the account. */
+    /** The {@code again} parameter forces a new login prompt, so that a user without tags can switch accounts. */
     @GetMapping(RequestPaths.SSO_START)
     @PublicEndpoint
     void start(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -84,7 +87,7 @@ class SsoPages {
                 .orElseThrow(() -> new LoginFailedException("This login did not begin in this browser tab, or it took"
                         + " over " + LOGIN_TIMEOUT.toMinutes() + " minutes. Try again."));
         String error = query.getOrDefault("error", "no code");
-        // Strict providers take only a URI as the resource, and others need the plain name.
+        // Strict providers accept only a URI as the resource, while others need the plain name. Retry without it.
         if (error.equals("invalid_target") && pending.hasResource()) {
             redirectToProvider(false, pending.asksAgain(), request, response);
             return;

@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** /api/migration: the steps of {@code leveretctl migrate}. RabbitMQ has no such paths. */
+/** Serves /api/migration, which offers the steps of {@code leveretctl migrate}. RabbitMQ has no equivalent. */
 @Api
 class MigrationApi {
     private final BrokerQueries queries;

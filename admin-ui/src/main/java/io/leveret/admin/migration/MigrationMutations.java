@@ -5,7 +5,7 @@ import io.leveret.admin.cluster.Mutation;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a migration. */
+/** Builds the mutations for the steps of a migration. */
 final class MigrationMutations {
     static final ControlPath PATH = ControlPath.of("migration");
     static final ControlPath CHECK = ControlPath.of("migration", "check");
@@ -16,12 +16,12 @@ final class MigrationMutations {
         return Mutation.action(verb, new Mutation.Subject("migration", "", "migration", null), method, path, body);
     }
 
-    /** @param request {@code from}, and perhaps {@code amqp} */
+    /** @param request contains {@code from}, and optionally {@code amqp} */
     static Mutation start(Map<String, Object> request) {
         return step("start", "POST", PATH, request);
     }
 
-    /** @param pattern for the names of the queues */
+    /** @param pattern matches the names of the queues to drain */
     static Mutation drain(String pattern) {
         return step("drain", "POST", ControlPath.of("migration", "drain"), Map.of("pattern", pattern));
     }
@@ -30,7 +30,7 @@ final class MigrationMutations {
         return step("back", "POST", ControlPath.of("migration", "back"), Map.of());
     }
 
-    /** @param isForced although messages or clients are left */
+    /** @param isForced whether to finish even if messages or clients remain */
     static Mutation finish(boolean isForced, boolean isIgnoringClients) {
         ControlPath path = isIgnoringClients ? PATH.with("ignore-clients", "true") : PATH;
         return step("finish", "DELETE", isForced ? path.with("force", "true") : path, null);

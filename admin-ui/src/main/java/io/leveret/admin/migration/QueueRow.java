@@ -5,7 +5,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.MigrationView.MovingQueue;
 import java.time.Duration;
 
-/** A queue on its way, as the page shows it. */
+/** A row of the list of migrating queues. */
 public record QueueRow(MovingQueue queue) {
     public String left() {
         return Formats.number(queue.left());

@@ -20,10 +20,13 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The health checks. They are about the node in the parameter {@code node}, or else about the admin's own node, if it has one. */
+/**
+ * Serves the health checks. They target the node given by the {@code node} parameter, or else the admin's own node, if
+ * any.
+ */
 @Api
 class HealthApi {
-    /** Scripts compare the body with RabbitMQ's, so the node is named in a header. */
+    /** Names the checked node. It is a header because scripts compare the body with RabbitMQ's. */
     private static final String NODE_HEADER = "Leveret-Node";
 
     private final BrokerQueries queries;
@@ -55,14 +58,14 @@ class HealthApi {
             @PathVariable String check, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         Map<Object, Object> body =
                 new LinkedHashMap<>(check(node, response, ControlPath.of("health", "checks", check)));
-        // Whoever is about to stop a node must see that this "ok" may be about another one.
+        // Name the node, so that an operator about to stop one can see that this "ok" may refer to another.
         if (check.startsWith("node-is-") && node.isEmpty() && localNode.isEmpty()) {
             body.put("node", response.getHeader(NODE_HEADER));
         }
         return body;
     }
 
-    /** Without a node to answer for, it covers all of them: each has its own connections to the backends. */
+    /** Checks all nodes if there is no target node, because each has its own connections to the backends. */
     @GetMapping("/health/checks/auth-backends")
     ResponseEntity<Object> authBackends(@RequestParam(defaultValue = "") String node, HttpServletResponse response) {
         List<AuthBackendView> backends = fetchBackends(node.isEmpty() ? localNode : node, response);
@@ -97,7 +100,7 @@ class HealthApi {
                     AuthBackendView[].class,
                     name -> setNodeHeader(name, response)));
         } catch (BrokerRefusedException e) {
-            // An earlier release has no external backends.
+            // Earlier releases have no external backends.
             if (e.status() == 404) {
                 return List.of();
             }
@@ -142,7 +145,7 @@ class HealthApi {
         return check(node, response, ControlPath.of("health", "checks", "certificate-expiration", within, unit));
     }
 
-    /** Another node's answer would let a rolling restart stop the only complete replica. */
+    /** Never falls back to another node, whose result could let a rolling restart stop the only complete replica. */
     private Map<?, ?> check(String requestedNode, HttpServletResponse response, ControlPath path) {
         String node = requestedNode.isEmpty() ? localNode : requestedNode;
         return queries.getFrom(node, path, Map.class, name -> setNodeHeader(name, response));

@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 
-/** /api/auth/attempts: the numbers of logins at a node. */
+/** Serves /api/auth/attempts, the login counters of a node. */
 @Api
 class LoginAttemptsApi {
     private final BrokerQueries queries;

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The maintenance of nodes, and /api/reset. */
+/** Serves the node maintenance endpoints, /api/what-if and /api/reset. */
 @Api
 @RequiresTag(Tag.ADMINISTRATOR)
 class MaintenanceApi {

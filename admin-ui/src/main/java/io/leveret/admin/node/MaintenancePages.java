@@ -34,7 +34,7 @@ class MaintenancePages {
         this.actions = actions;
     }
 
-    /** @param drain the node about which the page asks, before it is drained */
+    /** @param drain the node for which to show the drain confirmation */
     @GetMapping("/maintenance")
     String page(@RequestParam(defaultValue = "") String drain, @ModelAttribute("frame") PageFrame frame, Model model) {
         JsonNode statusByNode = queries.get(ControlPath.of("maintenance"), JsonNode.class);

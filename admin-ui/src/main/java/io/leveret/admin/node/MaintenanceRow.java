@@ -10,9 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node on the page of maintenance.
+ * A row of the node table on the maintenance page.
  *
- * @param left what is on it; null if it did not tell
+ * @param left the clients, leaders and shovels that remain on the node; null if it did not respond
  */
 public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
     private static final int MAX_LISTED_QUEUES = 10;
@@ -21,12 +21,12 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
         return left != null && left.draining();
     }
 
-    /** Whether it accepts clients, and so can be drained. */
+    /** Whether the node accepts clients, and can therefore be drained. */
     public boolean isServing() {
         return obstacle().isEmpty() && !isDraining();
     }
 
-    /** Why it can neither be drained nor revived; empty if it can. */
+    /** Returns the reason why the node cannot be drained or revived, or an empty string if it can. */
     public String obstacle() {
         if (!node.isRunning()) {
             return "Start it first.";
@@ -67,7 +67,7 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
         return left == null ? Formats.UNKNOWN : Formats.number(left.staying().size());
     }
 
-    /** What a drain would do. */
+    /** Describes the effect of draining the node. */
     public String effect() {
         MaintenanceView status = Objects.requireNonNull(left);
         String effect = "This closes " + Formats.count(status.connections(), "connection") + " and moves "

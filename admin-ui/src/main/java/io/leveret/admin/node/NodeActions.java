@@ -35,7 +35,7 @@ class NodeActions {
                 "reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
     }
 
-    /** Resets all nodes, and the charts that this admin keeps. */
+    /** Resets the statistics of all nodes, and this admin's chart samples. */
     CommandResponse resetStatistics() {
         Mutation.Subject subject = new Mutation.Subject("statistics", "", "of all nodes", null);
         CommandResponse response =

@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** /api/nodes, and rebalancing. */
+/** Serves /api/nodes, and the endpoints for feature flags and rebalancing. */
 @Api
 class NodeApi {
     private final BrokerQueries queries;
@@ -77,7 +77,7 @@ class NodeApi {
         return ApiException.orNotFound(queries.find(path, NodeView.class));
     }
 
-    /** A node in the form that clients of the HTTP API expect, with the counters beside the other figures. */
+    /** Converts a node to the JSON that HTTP API clients expect, with the counters as top-level fields. */
     private static JsonNode toJson(NodeView node, boolean withMemory) {
         ObjectNode json = (ObjectNode) Json.toTree(node);
         if (json.remove("counters") instanceof ObjectNode counters) {
@@ -99,14 +99,14 @@ class NodeApi {
         return queries.list(ControlPath.of("feature-flags"), FeatureView.class);
     }
 
-    /** Leveret keeps what RabbitMQ 3.13 deprecates, such as mirrored queues. */
+    /** Always empty: Leveret supports the features that RabbitMQ 3.13 deprecates, such as mirrored queues. */
     @GetMapping({"/deprecated-features", "/deprecated-features/used"})
     @RequiresTag(Tag.ADMINISTRATOR)
     Object deprecatedFeatures() {
         return List.of();
     }
 
-    /** Only a flag that is off is a change. */
+    /** Does nothing, and records no change, if the flag is already enabled. */
     @PutMapping("/feature-flags/{name}/enable")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> enable(@PathVariable String name) {

@@ -12,8 +12,8 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * The metrics of the admin's own process for Prometheus. They need no login, so they say nothing about the cluster:
- * each node serves its own.
+ * Exposes the admin process's Prometheus metrics. The endpoint is unauthenticated, so it reveals nothing about the
+ * cluster. Each node serves its own metrics.
  */
 @RestController
 class AdminMetrics {
@@ -25,7 +25,7 @@ class AdminMetrics {
         this.meters = meters;
     }
 
-    /** Spring gives its timer of requests no help text, which promtool objects to. */
+    /** Adds a help text to Spring's request timer, because promtool reports a missing one. */
     @Bean
     static MeterFilter describedRequests() {
         return new MeterFilter() {

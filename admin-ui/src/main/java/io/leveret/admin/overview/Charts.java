@@ -24,8 +24,8 @@ import java.util.function.ToDoubleFunction;
 import org.springframework.stereotype.Component;
 
 /**
- * The charts of the overview, over a span of time that the user chooses. The admin's own samples are sums over all vhosts,
- * so a user without the tag monitoring gets those that the nodes keep for the user's vhosts.
+ * Builds the overview charts for a user-selected time span. The admin's own samples cover all vhosts, so users without
+ * the monitoring tag get the nodes' samples for their own vhosts instead.
  */
 @Component
 class Charts {
@@ -44,7 +44,7 @@ class Charts {
         this.queries = queries;
     }
 
-    /** The spans that this user can choose. */
+    /** Returns the time spans available to the current user. */
     static List<String> spans(PageFrame frame) {
         return SPANS.entrySet().stream()
                 .filter(span -> frame.isMonitoring() || span.getValue().compareTo(NODE_RETENTION) <= 0)
@@ -87,7 +87,7 @@ class Charts {
             return List.of();
         }
         List<Sample> samples = new ArrayList<>();
-        // The newest value comes first. The oldest only serves the first rate.
+        // Values are ordered newest first. The oldest is used only to compute the first rate.
         for (int i = ready.values().size() - 2; i >= 0; i--) {
             samples.add(new Sample(
                     Instant.ofEpochMilli(ready.newestMillis() - i * ready.everyMillis()),
@@ -107,7 +107,10 @@ class Charts {
                 : samples.values().get(index);
     }
 
-    /** Nodes read their counters at other times than those of the samples, so a shorter mean would jump. */
+    /**
+     * Averages over {@link #RATE_WINDOW_MILLIS}. Nodes do not read their counters exactly at the sample times, so a
+     * shorter window would be noisy.
+     */
     private static double perSecond(MessageStats stats, Counter counter, int index) {
         MessageStats.Count count = stats.counts().get(counter);
         Samples samples = count == null ? null : count.rate().samples();

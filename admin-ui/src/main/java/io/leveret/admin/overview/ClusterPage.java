@@ -42,7 +42,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /**
- * Admin &gt; Cluster: the copies of every queue on every node, and actions on the cluster. Also the page of one node.
+ * Admin &gt; Cluster: shows replica placement across nodes, and offers cluster-wide actions. Also serves node pages.
  */
 @Page
 class ClusterPage {

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A node that is down: since when, and what it held. */
+/** A notice about a node that is down, with the start of the outage and the queues that the node held. */
 public record DownNodeNotice(String name, String since, String held) {
 
-    /** @param queues those that the user sees */
+    /** @param queues the queues visible to the user */
     static List<DownNodeNotice> all(ClusterState cluster, List<QueueSafety> queues, Clock clock) {
         return cluster.nodes().stream()
                 .filter(node -> !node.isRunning())
@@ -22,7 +22,7 @@ public record DownNodeNotice(String name, String since, String held) {
                 .toList();
     }
 
-    /** The name by which {@code bin/leveret} knows the node. */
+    /** Returns the name without its host, as used by {@code bin/leveret}. */
     public String localName() {
         return name.split("@", 2)[0];
     }

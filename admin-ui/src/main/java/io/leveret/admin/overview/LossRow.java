@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A row of "What is safe": the loss of one node, in numbers, words and a bar. */
+/** A row of the "What is safe" panel, which shows the impact of losing one node as numbers, text and a bar. */
 public record LossRow(NodeLoss loss, String shortNode) {
     private static final double FULL_WIDTH = 100.0;
 
@@ -21,7 +21,9 @@ public record LossRow(NodeLoss loss, String shortNode) {
         return loss.isHarmless() ? "" : "risk";
     }
 
-    /** "If rabbit2 is lost: 2 queues would lack unsynchronised messages (182,688 in all)." */
+    /**
+     * Describes the impact, e.g. "If rabbit2 is lost: 2 queues would lack unsynchronised messages (182,688 in all)."
+     */
     public String sentence() {
         List<String> parts = new ArrayList<>();
         if (loss.unavailable() > 0) {

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Further figures for the page of one node. The lists are empty when the node is down. */
+/** Additional statistics for a node's detail page. The lists are empty if the node is down. */
 public record NodeDetail(NodeView node) {
     /** Readable names for the keys of the memory breakdown. */
     private static final Map<String, String> MEMORY_LABELS = Map.of(
@@ -43,10 +43,10 @@ public record NodeDetail(NodeView node) {
             Map.entry("io_read_bytes", "Bytes read from disk"),
             Map.entry("io_write_bytes", "Bytes written to disk"));
 
-    /** A counter since the start of the node. */
+    /** A counter's total since the node started, and its current rate. */
     public record Counter(String name, String total, String perSecond) {}
 
-    /** A part of the memory. */
+    /** One category of the memory breakdown. */
     public record MemoryCategory(String name, long bytes, String size) {}
 
     public List<Counter> counters() {
@@ -60,14 +60,14 @@ public record NodeDetail(NodeView node) {
                             name.endsWith("_bytes")
                                     ? Formats.bytes(Math.round(count.perSecond()))
                                     : Formats.rate(count.perSecond()))));
-            // The other counters are only there for tools that expect them.
+            // Hide the other counters, which exist only for compatibility with tools.
             list.removeIf(counter -> !COUNTER_LABELS.containsValue(counter.name()));
             list.sort(Comparator.comparing(Counter::name));
         }
         return list;
     }
 
-    /** The largest first. */
+    /** Returns the memory breakdown, largest first. */
     public List<MemoryCategory> memory() {
         Map<String, Object> memory = node.memory();
         List<MemoryCategory> categories = new ArrayList<>();
@@ -87,7 +87,7 @@ public record NodeDetail(NodeView node) {
         return memory().stream().mapToLong(MemoryCategory::bytes).max().orElse(1);
     }
 
-    /** Process, version, settings and folders. */
+    /** Returns labelled details of the node's process, limits and data directory. */
     public Map<String, String> facts() {
         NodeFigures stats = node.figures();
         Map<String, String> facts = new LinkedHashMap<>();

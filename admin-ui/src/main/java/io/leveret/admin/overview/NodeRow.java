@@ -9,16 +9,16 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A node in the list. */
+/** A row of the node list. */
 public record NodeRow(NodeView node) {
-    /** The share of the limit from which on the meter warns. */
+    /** Fraction of the limit above which the memory gauge shows a warning. */
     private static final double WARNING_THRESHOLD = 0.8;
 
     public String name() {
         return node.name();
     }
 
-    /** Empty for none. */
+    /** Returns the zone, or an empty string if the node has none. */
     public String zone() {
         return Objects.requireNonNullElse(node.zone(), "");
     }
@@ -59,7 +59,7 @@ public record NodeRow(NodeView node) {
         return node.isRunning() && memoryLimit() != null && memoryUsed() != null;
     }
 
-    /** {@code 310 MB of 1.6 GB}, or {@code 310 MB, heap 120 MB of 2.3 GB} */
+    /** Formats memory usage as {@code 310 MB of 1.6 GB} or {@code 310 MB, heap 120 MB of 2.3 GB}. */
     public String memory() {
         NodeFigures stats = node.figures();
         if (stats == null || !hasMemory()) {
@@ -69,19 +69,22 @@ public record NodeRow(NodeView node) {
         return isLimitedByHeap(stats) ? Formats.bytes(stats.memoryUsed()) + ", heap " + usage : usage;
     }
 
-    /** What counts against {@link #memoryLimit}. */
+    /** Returns the usage that is compared with {@link #memoryLimit}. */
     public @Nullable Long memoryUsed() {
         NodeFigures stats = node.figures();
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapUsed() : stats.memoryUsed();
     }
 
-    /** The lower of the watermark and the heap's size. Either raises the alarm. */
+    /** Returns the lower of the watermark and the maximum heap size. Reaching either raises the alarm. */
     public @Nullable Long memoryLimit() {
         NodeFigures stats = node.figures();
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapMax() : stats.memoryLimit();
     }
 
-    /** Nodes of earlier releases do not tell their heap. An alarm at the watermark is shown against that. */
+    /**
+     * Whether the heap is the tighter limit. False for nodes of earlier releases, which do not report their heap, and
+     * for nodes that are already above the watermark.
+     */
     private static boolean isLimitedByHeap(NodeFigures stats) {
         Long heap = stats.heapMax();
         Long limit = stats.memoryLimit();

@@ -27,10 +27,10 @@ import org.springframework.web.bind.annotation.RequestBody;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** /api/overview, /api/cluster-name, and other paths about the whole cluster. */
+/** Serves /api/overview, /api/cluster-name and other cluster-wide endpoints. */
 @Api
 class OverviewApi {
-    /** Fields that only users with the tag monitoring may see. */
+    /** Fields that require the monitoring tag. */
     private static final List<String> MONITORING_ONLY_FIELDS = List.of("node", "listeners", "contexts");
 
     private final BrokerQueries queries;
@@ -47,7 +47,7 @@ class OverviewApi {
     Object overview(HttpServletRequest request, SignedInUser user) {
         ControlPath path = SampleWindows.of(request, ControlPath.of("overview"));
         ObjectNode overview = (ObjectNode) Json.toTree(queries.get(path, OverviewView.class));
-        // Monitoring tools take this for the node of the host that they ask, also while another node responds.
+        // Monitoring tools expect the node on the host that they queried, even if another node responded.
         if (!localNode.isEmpty()) {
             overview.put("node", localNode);
         }
@@ -58,7 +58,7 @@ class OverviewApi {
         return ListQuery.selectColumns(request, overview);
     }
 
-    /** Nodes tell the ports of their control API, which only this process uses. Clients of the HTTP API use this one. */
+    /** Replaces the control API ports that the nodes report with the admin's port, which HTTP API clients use. */
     private static void substituteAdminPort(ObjectNode overview, HttpServletRequest request) {
         int port = request.getLocalPort();
         for (JsonNode element : overview.path("listeners")) {
@@ -86,7 +86,7 @@ class OverviewApi {
         return ApiResponses.of(commands.apply(ClusterMutations.rename(name)));
     }
 
-    /** The scripts of RabbitMQ's pages. A RabbitMQ without further plugins has this one, and clients look for it. */
+    /** Lists RabbitMQ's UI extensions. Clients expect this entry, which RabbitMQ has even without extra plugins. */
     @GetMapping("/extensions")
     Object extensions() {
         return List.of(Map.of("javascript", "dispatcher.js"));

@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The first page: the safety of the queues, totals, charts and nodes. */
+/** Serves the home page, with queue safety, totals, charts and nodes. */
 @Page
 class OverviewPage {
     private static final int MAX_RECENT_CHANGES = 6;
@@ -46,7 +46,7 @@ class OverviewPage {
         this.clock = clock;
     }
 
-    /** A figure of the totals; {@code note} stands below it. */
+    /** One of the cluster totals. {@code note} is displayed below the number. */
     record Total(String name, String figure, String note) {}
 
     /** A protocol and its ports. */
@@ -76,7 +76,7 @@ class OverviewPage {
         return "overview/page";
     }
 
-    /** Nodes of earlier releases do not know the question. */
+    /** Returns an empty list for nodes of earlier releases, which do not support this request. */
     private List<BridgeNotice> bridgeNotices() {
         return BridgeNotice.all(queries.find(ControlPath.of("bridges"), BridgeSummary[].class)
                 .map(List::of)
@@ -114,7 +114,7 @@ class OverviewPage {
         return Formats.rate(stats.perSecond(counter));
     }
 
-    /** A node's "http" is its control API. The port that RabbitMQ calls so is the admin's own. */
+    /** A node's "http" listener is its control API. The equivalent of RabbitMQ's "http" port is the admin's. */
     private static List<Port> ports(List<ListenerView> listeners, HttpServletRequest request) {
         Map<String, TreeSet<Integer>> byProtocol = new TreeMap<>();
         byProtocol.put(request.getScheme() + " (UI and HTTP API)", new TreeSet<>(List.of(request.getLocalPort())));

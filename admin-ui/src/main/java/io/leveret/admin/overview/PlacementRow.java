@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** All queues that have one verdict, and the same copies on the same nodes. A few such rows show a whole cluster. */
+/** Groups the queues that have the same verdict and replica placement, so that a few rows summarise a cluster. */
 public record PlacementRow(Layout shape, long count) {
     private static final Comparator<PlacementRow> WORST_FIRST = Comparator.comparing(
                     (PlacementRow row) -> row.shape().verdict())
             .thenComparing(PlacementRow::count, Comparator.reverseOrder())
             .thenComparing(row -> row.shape().key());
 
-    /** What the queues have in common. It has a cell for each node, without the progress of a single queue. */
+    /** The grouping key: a verdict and one cell per node, without per-queue synchronisation progress. */
     public record Layout(Verdict verdict, List<RiskRow.Cell> cells) {
         static Layout of(QueueSafety group, List<NodeView> nodes, Clock clock) {
             return new Layout(
@@ -31,7 +31,7 @@ public record PlacementRow(Layout shape, long count) {
                             .toList());
         }
 
-        /** Names the shape in an address. */
+        /** Returns an identifier for use in URLs. */
         String key() {
             return verdict.word()
                     + cells.stream()
@@ -54,7 +54,7 @@ public record PlacementRow(Layout shape, long count) {
         return Formats.count(count, "queue");
     }
 
-    /** The list of these queues. */
+    /** Returns a link to the list of these queues. */
     public String link() {
         return "/cluster?copies=" + PercentEncoding.encode(shape.key()) + "#mx-h";
     }

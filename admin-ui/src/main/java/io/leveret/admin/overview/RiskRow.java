@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A queue with its copy on each node.
+ * A row of the replica matrix, which shows a queue's replica on each node.
  *
- * @param cells one for each node, in their order
+ * @param cells one per node, in node order
  */
 public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
 
-    /** The queue's copy on one node, or "no copy". */
+    /** The state of the queue's replica on one node, or "no copy". */
     public record Cell(String kind, String text) {}
 
     static RiskRow of(ListedQueue queue, List<NodeView> nodes, Clock clock) {

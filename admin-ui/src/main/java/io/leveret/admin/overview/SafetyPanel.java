@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The panel "What is safe" of the overview.
+ * The "What is safe" panel of the overview page.
  *
- * @param groups the queues that are not safe, by reason, the worst first
- * @param losses what the loss of each node would cost; empty if any loss would stop all queues, or if a queue has no forecast
- *     that holds
- * @param isUrgent whether the panel comes before the figures. Queues that nobody has mirrored are no incident.
+ * @param groups the unsafe queues, grouped by reason, worst first
+ * @param losses the impact of losing each node; empty if any loss would stop all queues, or if some queue has no valid
+ *     forecast
+ * @param isUrgent whether to show the panel above the totals. Queues that were never mirrored are not urgent.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
     private static final int MAX_EXAMPLES = 3;
@@ -31,7 +31,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
     public record Example(String name, String link) {}
 
     /**
-     * The queues that have one reason, and need the same step.
+     * A group of queues that are unsafe for the same reason, and need the same remedy.
      *
      * @param finding such as "33 queues have no mirroring policy"
      */
@@ -44,12 +44,12 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
             return Verdicts.rowClass(reason.verdict());
         }
 
-        /** The list of these queues. */
+        /** Returns a link to the list of these queues. */
         public String link() {
             return "/queues?reason=" + reason.word();
         }
 
-        /** Whether the step is taken in the form of policies. */
+        /** Whether the remedy is to add a policy. */
         public boolean needsPolicy() {
             return reason == SafetyReason.NO_POLICY;
         }

@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages that one node has set aside. It names queues of all virtual hosts.
+ * A notice about the messages that one node has set aside. It includes queue names from all vhosts.
  *
- * @param more the queues that have no row; empty if all have one
+ * @param more the number of queues that are not listed, as text; empty if all are listed
  */
 public record SetAsideNotice(String name, String title, List<Row> rows, String more) {
-    /** The messages of one queue. */
+    /** The set-aside messages of one queue. */
     public record Row(String id, String what, String reason) {}
 
-    /** Leaves out the nodes that do not tell: those that are down, and those of releases that set nothing aside. */
+    /** Skips nodes that report no summary, because they are down or their release never sets messages aside. */
     static List<SetAsideNotice> all(ClusterState cluster) {
         List<SetAsideNotice> notices = new ArrayList<>();
         for (NodeView node : cluster.nodes()) {

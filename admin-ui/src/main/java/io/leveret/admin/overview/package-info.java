@@ -1,4 +1,4 @@
-/** The overview, the cluster and the nodes, and the login form. */
+/** The overview, cluster and node pages, and the related HTTP API. */
 @NullMarked
 package io.leveret.admin.overview;
 

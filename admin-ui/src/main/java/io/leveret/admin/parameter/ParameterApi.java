@@ -27,7 +27,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/parameters and /api/global-parameters. */
+/** Serves /api/parameters and /api/global-parameters. */
 @Api
 @RequiresTag(Tag.POLICYMAKER)
 class ParameterApi {

@@ -1,4 +1,4 @@
-/** Parameters of vhosts and of the cluster. */
+/** The HTTP API for vhost-scoped and global runtime parameters. */
 @NullMarked
 package io.leveret.admin.parameter;
 

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public record PendingSync(String vhost, String policy, long queues) {
     private static final int MAX_ENTRIES = 10;
 
-    /** Those with the most queues. */
+    /** Returns the policies with the most queues awaiting synchronisation. */
     static List<PendingSync> of(List<QueueSafety> groups) {
         return groups.stream()
                 .filter(QueueSafety::needsSync)

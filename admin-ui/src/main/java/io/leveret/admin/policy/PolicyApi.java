@@ -30,7 +30,8 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
 /**
- * /api/policies and /api/operator-policies. The nodes validate definitions; this class only checks the required fields.
+ * Serves /api/policies and /api/operator-policies. The nodes validate definitions; this class only checks the required
+ * fields.
  */
 @Api
 class PolicyApi {

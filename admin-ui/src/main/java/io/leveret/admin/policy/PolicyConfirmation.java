@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 
 /**
- * What the button that confirms a policy agrees to. The form stays open for typing below the question, so the button
- * carries this as a hidden field. It guards against mistakes, not against users: they may save anything by the API.
+ * Identifies the policy and effects that the user has confirmed. The form remains editable below the prompt, so this is
+ * submitted as a hidden field. It only guards against mistakes, since the API lets the user save anything.
  *
  * @param policy a digest of the form
- * @param counts the moves and harms that were shown; empty if there was no preview. Bytes are not among them, because
- *     they change all the time.
+ * @param counts the numbers of moves and risks that were displayed; empty if there was no preview. Byte counts are
+ *     excluded, because they change constantly.
  */
 record PolicyConfirmation(String policy, List<Integer> counts) {
 
-    /** @param form without faults */
+    /** @param form a form without validation errors */
     static PolicyConfirmation of(PolicyForm form, @Nullable PolicyPreview effects) {
         String json = Json.serialize(List.of(form.vhost(), form.name(), form.body()));
         return new PolicyConfirmation(
@@ -33,12 +33,12 @@ record PolicyConfirmation(String policy, List<Integer> counts) {
                                 .toList());
     }
 
-    /** The value of the hidden field. */
+    /** Returns the value for the hidden field. */
     String encode() {
         return policy + counts.stream().map(count -> "." + count).collect(Collectors.joining());
     }
 
-    /** Whether the user has agreed to the same policy, with at least these effects. */
+    /** Whether the submitted field confirms the same policy, with effects at least as large as these. */
     boolean isCoveredBy(String submitted) {
         String[] confirmedCounts = submitted.split("\\.", -1);
         return submitted.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Deletes a policy after showing what that does, and brings an earlier version back. The caller checks the rights. */
+/** Deletes a policy after previewing the effects, or restores an earlier version. The caller checks permissions. */
 final class PolicyDeleter {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
@@ -32,7 +32,7 @@ final class PolicyDeleter {
         this.commands = commands;
     }
 
-    /** A policy. {@code page} is the first segment of its paths, and {@code kind} its word in the history. */
+    /** Identifies a policy. {@code page} is the first path segment, and {@code kind} the object kind in the history. */
     record Target(String page, String kind, String vhost, String name) {
         ControlPath path() {
             return ControlPath.of(page, vhost, name);
@@ -58,13 +58,13 @@ final class PolicyDeleter {
                 "undo", new PolicyVersion(target.page(), target.vhost(), target.name(), Json.serialize(policy)));
     }
 
-    /** Takes one click, unless it replaces a present version or loses something. */
+    /** Restores a version. Requires confirmation only if it overwrites an existing policy or has harmful effects. */
     void restore(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         if (!(Json.parse(fields.getOrDefault("version", "")) instanceof ObjectNode version)) {
             flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from History.");
             return;
         }
-        // The rights were checked for this virtual host, whichever the version names.
+        // Override the vhost in the submitted version, because permissions were checked only for the target's.
         version.put("vhost", target.vhost()).put("name", target.name());
         if (!Confirmation.isConfirmed(fields)) {
             PolicyView existing = queries.find(target.path(), PolicyView.class).orElse(null);
@@ -82,7 +82,7 @@ final class PolicyDeleter {
         flashSuccess(target, "is as it was before", flash);
     }
 
-    /** Null if the node refuses the preview, which must not keep a faulty policy from being deleted. */
+    /** Returns null if the node refuses the preview, which must not prevent deleting an invalid policy. */
     private static @Nullable PolicyPreview tryPreview(Supplier<PolicyPreview> query) {
         try {
             return query.get();

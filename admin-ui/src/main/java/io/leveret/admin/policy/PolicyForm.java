@@ -15,10 +15,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form "Add / update a policy": the typed values and their errors. Immutable; each button returns a new form.
+ * The values and validation errors of the "Add / update a policy" form. Immutable: each action returns a new form.
  *
- * @param rows each gets the type of its key, because a policy can only have known keys
- * @param faults the errors, each with its field
+ * @param rows the definition. A row's type is derived from its key, because policies allow only known keys.
+ * @param faults the validation errors
  */
 public record PolicyForm(
         String vhost,
@@ -52,7 +52,7 @@ public record PolicyForm(
         faults = List.copyOf(faults);
     }
 
-    /** Guides fill in up to three lines, one after the other. */
+    /** Starts with three blank rows, because tutorials enter up to three keys. */
     static PolicyForm empty(String vhost, String applyTo) {
         return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
@@ -71,7 +71,7 @@ public record PolicyForm(
                 List.of());
     }
 
-    /** Reads the fields of a request: {@code key1}, {@code value1}, … */
+    /** Parses the submitted fields: {@code key1}, {@code value1}, … */
     static PolicyForm of(Map<String, String> fields) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= MAX_ROWS; i++) {
@@ -96,8 +96,8 @@ public record PolicyForm(
     }
 
     /**
-     * Adds keys, given as {@code "key=value; key=value"}. Keys with {@code ha-mode} replace all mirroring keys except
-     * those of promotion, so that two clicks do not mix two ways of mirroring.
+     * Adds keys, given as {@code "key=value; key=value"}. A preset that includes {@code ha-mode} also removes
+     * {@code ha-params} and {@code ha-sync-mode}, so that two presets are never mixed.
      */
     PolicyForm add(String pairs) {
         Map<String, String> added = new LinkedHashMap<>();
@@ -125,7 +125,7 @@ public record PolicyForm(
         return withRows(result);
     }
 
-    /** Removes a row, counted from 1. */
+    /** Removes the row with the given 1-based number. */
     PolicyForm remove(int number) {
         List<DefinitionRow> remaining = new ArrayList<>(rows);
         if (number >= 1 && number <= remaining.size()) {
@@ -137,7 +137,7 @@ public record PolicyForm(
         return withRows(remaining);
     }
 
-    /** The form with all its errors. The checks are those of the API and the command line. */
+    /** Returns a copy with all validation errors. The rules are the same as for the API and the CLI. */
     PolicyForm validate(boolean isOperator) {
         List<FieldError> errors = new ArrayList<>();
         if (name.isBlank()) {
@@ -162,7 +162,7 @@ public record PolicyForm(
         return new PolicyForm(vhost, name, pattern, applyTo, priority, validatedRows, errors);
     }
 
-    /** The form with an error that only the cluster could find. */
+    /** Returns a copy with an additional error that the cluster reported. */
     PolicyForm withRefusal(BrokerRefusedException refusal) {
         List<FieldError> errors = new ArrayList<>(faults);
         errors.add(new FieldError(
@@ -174,7 +174,7 @@ public record PolicyForm(
         return !faults.isEmpty();
     }
 
-    /** The error message for a field, or null. */
+    /** Returns the error message for a field, or null. */
     public @Nullable String fault(String field) {
         return faults.stream()
                 .filter(error -> error.field().equals(field))
@@ -183,7 +183,7 @@ public record PolicyForm(
                 .orElse(null);
     }
 
-    /** The id of the first field that is still empty, or else of the button that saves. */
+    /** Returns the id of the element to focus: the first empty field, or else the save button. */
     String nextField() {
         for (int i = 0; i < rows.size(); i++) {
             if (!rows.get(i).isEmpty() && rows.get(i).value().isEmpty()) {
@@ -200,7 +200,7 @@ public record PolicyForm(
         return name.isEmpty() && pattern.isEmpty() && rows.stream().allMatch(DefinitionRow::isEmpty);
     }
 
-    /** The body of the request to the control API. The form must not have errors. */
+    /** Returns the body of the control API request. The form must be valid. */
     Map<String, Object> body() {
         Map<String, Object> definition = new LinkedHashMap<>();
         for (DefinitionRow row : rows) {
@@ -241,7 +241,7 @@ public record PolicyForm(
         return row.withError(message);
     }
 
-    /** Finds the row that an error message of the validation belongs to, by the key or value that it names. */
+    /** Attaches a validation error to the row whose key or value the message mentions. */
     private static void addDefinitionError(String message, List<DefinitionRow> rows, List<FieldError> errors) {
         int matchingRow = 0;
         for (int i = 0; i < rows.size() && matchingRow == 0; i++) {

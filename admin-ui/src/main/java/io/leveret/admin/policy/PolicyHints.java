@@ -3,7 +3,7 @@ package io.leveret.admin.policy;
 import io.leveret.model.definition.PolicyKeys;
 import java.util.List;
 
-/** The buttons below the policy form that add keys. */
+/** The shortcut buttons below the policy form, which add keys to the definition. */
 final class PolicyHints {
     private PolicyHints() {}
 
@@ -62,7 +62,7 @@ final class PolicyHints {
         return isOperator ? OPERATOR_GROUPS : POLICY_GROUPS;
     }
 
-    /** All keys that a button adds, for the list of suggestions. */
+    /** Returns all keys that the buttons add, for autocompletion. */
     static List<String> keys(boolean isOperator) {
         return groups(isOperator).stream()
                 .skip(isOperator ? 0 : 1)

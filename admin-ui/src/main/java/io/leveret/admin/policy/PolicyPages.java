@@ -114,7 +114,7 @@ class PolicyPages {
         return save(path, form, confirmation, frame, request, model, flash);
     }
 
-    @SuppressWarnings("ParameterNumber") // Spring passes the parts of a request as parameters
+    @SuppressWarnings("ParameterNumber") // Spring passes request data as parameters
     private String save(
             String path,
             PolicyForm submitted,
@@ -163,7 +163,7 @@ class PolicyPages {
         return "redirect:/" + path;
     }
 
-    /** The form and the preview beside the list. */
+    /** The state of the form and its preview, which are displayed next to the list. */
     private record EditorState(String path, PolicyForm form, PreviewPanel preview) {}
 
     private String page(EditorState editor, PageFrame frame, HttpServletRequest request, Model model) {

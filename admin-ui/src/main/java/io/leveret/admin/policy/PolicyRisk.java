@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One kind of harm that a change of policies would do, besides moving and dropping copies.
+ * One type of risk that a policy change poses, apart from moving and dropping replicas.
  *
- * @param sentence what happens, for the preview
- * @param shortDescription the same in short, for the button that confirms it
+ * @param sentence the description for the preview
+ * @param shortDescription a short form of the description, for the confirmation button
  */
 record PolicyRisk(int count, String sentence, String shortDescription) {
 
-    /** Every kind, always in the same order. */
+    /** Returns every type of risk, always in the same order. */
     static List<PolicyRisk> all(PolicyPreview preview) {
         return List.of(
                 of(preview.limited(), "queue", "may lose messages to a length limit or a TTL", "risk messages of"),
@@ -40,7 +40,7 @@ record PolicyRisk(int count, String sentence, String shortDescription) {
                         "lose unroutable messages of"));
     }
 
-    /** The kinds that concern a queue or an exchange. */
+    /** Returns the risks that affect at least one queue or exchange. */
     static Stream<PolicyRisk> applicable(PolicyPreview preview) {
         return all(preview).stream().filter(risk -> risk.count > 0);
     }

@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A policy in the list, with the queues that it matches and applies to. */
+/** A row of the policy list, with the numbers of queues that the policy matches and applies to. */
 public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String path) {
 
-    /** A key and its value. */
     public record Entry(String key, String value) {}
 
     public String name() {
@@ -47,7 +46,7 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
         return usage != null && !usage.ties().isEmpty();
     }
 
-    /** A sentence for each policy of equal priority, which says which one applies and why. */
+    /** Describes each tie with a policy of equal priority, including which one wins and why. */
     public List<String> ties() {
         return usage == null
                 ? List.of()

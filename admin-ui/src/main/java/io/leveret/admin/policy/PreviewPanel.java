@@ -10,25 +10,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The texts of the panel "If you save this".
+ * The content of the "If you save this" panel.
  *
- * @param note shown instead of a preview when there is none; otherwise empty
+ * @param note displayed if no preview is available; otherwise empty
  */
 public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queues, String note, String confirmation) {
 
-    /** A figure and what it counts. */
+    /** A formatted number and its label. */
     public record Line(String figure, String text) {}
 
     private static final int MAX_LISTED_QUEUES = 20;
 
-    /** Copying so little takes seconds and loses nothing, so a first mirroring policy takes one click, as guides say. */
+    /**
+     * Copying up to this much needs no confirmation. It takes seconds and is lossless, and tutorials expect a first
+     * mirroring policy to be saved with one click.
+     */
     private static final long CONFIRMATION_THRESHOLD_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
     }
 
-    /** The node gave no preview, so saving may do any harm. */
+    /** Used when the node refused the preview. The effects are unknown, so saving requires confirmation. */
     static PreviewPanel forRefusal(BrokerRefusedException refusal) {
         String note = "No preview: " + ErrorMessages.inWords(refusal.error().reason());
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "Save without a preview");
@@ -58,7 +61,10 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         }
     }
 
-    /** Where the policy does not give the protection that it asks for. No queue is worse off, so saving needs no confirmation. */
+    /**
+     * Describes where the policy fails to provide the protection that it specifies. No queue becomes less safe, so no
+     * confirmation is needed.
+     */
     static List<String> shortfalls(PolicyPreview preview) {
         List<String> shortfalls = new ArrayList<>();
         Integer unsynchronised = preview.unsynchronised();
@@ -77,7 +83,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         return shortfalls;
     }
 
-    /** Whether saving moves leaders, copies much or does harm, so that the page asks for a confirmation. */
+    /** Whether saving would move leaders, copy a lot of data or have other harmful effects. */
     boolean needsConfirmation() {
         return !confirmation.isEmpty();
     }
@@ -99,7 +105,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         return pills;
     }
 
-    /** What queues and exchanges would lose. */
+    /** Describes the harmful effects on queues and exchanges. */
     static List<String> losses(PolicyPreview preview) {
         List<String> losses = new ArrayList<>();
         if (preview.lessSafe() > 0) {
@@ -127,7 +133,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
                 : String.join(" + ", nodes.stream().map(cluster::shortName).toList());
     }
 
-    /** Whether the change moves leaders, drops mirrors, or does other harm. */
+    /** Whether the change moves leaders, drops mirrors or has other harmful effects. */
     static boolean isHarmful(PolicyPreview preview) {
         return preview.leadersMoved() > 0
                 || preview.mirrorsDropped() > 0
@@ -140,7 +146,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
                 : "";
     }
 
-    /** The end of a button's text: ", move 1 leader, drop 2 mirrors". */
+    /** Returns a suffix for a button label, such as ", move 1 leader, drop 2 mirrors". */
     static String buttonSuffix(PolicyPreview preview) {
         List<String> parts = new ArrayList<>();
         if (preview.leadersMoved() > 0) {

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** A fetched message, as the page shows it. */
+/** A fetched message, formatted for display. */
 public record FetchedRow(String head, String properties, String payload) implements Serializable {
-    /** The node cuts a longer payload, because the session holds the messages until the page shows them. */
+    /** The node truncates longer payloads, because the messages are held in the session until they are displayed. */
     static final int MAX_PAYLOAD_BYTES = 50_000;
 
     static List<FetchedRow> parseAll(String json) {

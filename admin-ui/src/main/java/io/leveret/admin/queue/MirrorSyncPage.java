@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The button "Synchronise now" of the overview and of the list of policies. */
+/** Handles the "Synchronise now" button on the overview and policy pages. */
 @Page
 class MirrorSyncPage {
     private final BrokerCommands commands;
@@ -23,7 +23,7 @@ class MirrorSyncPage {
         this.commands = commands;
     }
 
-    /** An empty vhost or policy selects all. */
+    /** An empty vhost or policy matches all. */
     @PostMapping("/synchronise")
     @RequiresTag(Tag.ADMINISTRATOR)
     String synchronise(

@@ -10,9 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/** A move of messages, as its page shows it. */
+/** A message move operation, formatted for display. */
 public record MoveRow(String vhost, MoveView move) {
-    /** A queue that has got messages. */
+    /** A queue that has received moved messages. */
     public record Destination(String name, String link, String count) {}
 
     public String title() {
@@ -37,7 +37,7 @@ public record MoveRow(String vhost, MoveView move) {
         };
     }
 
-    /** The messages that have moved or stay. */
+    /** Returns the number of messages processed so far, whether they were moved or left in the queue. */
     public long handled() {
         return move.moved()
                 + move.kept().values().stream().mapToLong(Long::longValue).sum();

@@ -21,10 +21,10 @@ final class PolicyExplanation {
     private PolicyExplanation() {}
 
     /**
-     * A key and its value.
+     * An effective key and its value.
      *
-     * @param from "policy ha", "operator policy cap", "queue argument x-message-ttl"
-     * @param link to the policy; empty when it comes from an argument
+     * @param from the source, such as "policy ha", "operator policy cap" or "queue argument x-message-ttl"
+     * @param link a link to the policy; empty if the value comes from an argument
      */
     record Row(String key, String value, String from, String link, String why) {}
 

@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** Leveret's additions below /api/queues: moves of messages, the tail, and the choice of the leader. */
+/** Serves Leveret's extensions to /api/queues: moving messages, tailing a queue and moving its leader. */
 @Api
 class QueueActionApi {
     private final BrokerQueries queries;

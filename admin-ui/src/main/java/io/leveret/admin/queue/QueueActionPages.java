@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The pages that move the messages of a queue and show its tail, and the button that moves its leader. */
+/** Serves the pages for moving messages and tailing a queue, and handles the button that moves its leader. */
 @Page
 class QueueActionPages {
     private final BrokerQueries queries;
@@ -40,7 +40,7 @@ class QueueActionPages {
         this.commands = commands;
     }
 
-    /** @param started the id of the move that the user has just started, to notice when it vanishes with its node */
+    /** @param started the id of the move that the user just started, to detect that it was lost with its node */
     @GetMapping("/queue/moves")
     String moves(
             @RequestParam String in,

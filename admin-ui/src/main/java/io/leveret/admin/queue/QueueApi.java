@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.JsonNode;
 
-/** /api/queues. */
+/** Serves /api/queues. */
 @Api
 class QueueApi {
     private static final Set<String> ACK_MODES =
@@ -60,7 +60,7 @@ class QueueApi {
         return list(ControlPath.of("queues"), user::maySee, request);
     }
 
-    /** The plain list has all details. A vhost of this name keeps its path. */
+    /** Same as the plain list, which already has all details. A vhost named "detailed" takes precedence. */
     @GetMapping("/queues/" + DETAILED)
     Object detailed(HttpServletRequest request, SignedInUser user) {
         boolean isVhost = user.maySee(DETAILED)
@@ -180,7 +180,7 @@ class QueueApi {
         return query.apply(toResponse(VhostFilter.filter(queues, QueueView::vhost, vhostFilter), request));
     }
 
-    /** The queues of these vhosts, in the order of the whole list. */
+    /** Returns the keys of the queues in the matching vhosts, in the same order as the full list. */
     private List<QueueList.Key> keys(Predicate<String> vhostFilter) {
         return queueList.freshGroups().stream()
                 .filter(group ->

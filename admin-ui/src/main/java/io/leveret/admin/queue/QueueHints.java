@@ -5,7 +5,7 @@ import io.leveret.admin.web.form.ArgumentEditor.Group;
 import io.leveret.admin.web.form.ArgumentEditor.Hint;
 import java.util.List;
 
-/** The arguments that the form “Add a new queue” offers. */
+/** The arguments suggested by the “Add a new queue” form. */
 final class QueueHints {
     static final ArgumentEditor EDITOR = new ArgumentEditor(List.of(
             new Group(

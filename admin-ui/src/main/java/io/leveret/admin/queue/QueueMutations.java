@@ -10,7 +10,7 @@ import io.leveret.model.control.QueueAction;
 import io.leveret.model.control.QueueDeclaration;
 import java.util.Map;
 
-/** Builds the changes of queues, for the API and the management UI. */
+/** Builds queue mutations for the HTTP API and the management UI. */
 final class QueueMutations {
     private static final String KIND = "queue";
 
@@ -88,10 +88,7 @@ final class QueueMutations {
                 verb, subject(vhost, name), "POST", path(vhost, name).plus("actions"), new QueueAction(action));
     }
 
-    /**
-     * A change of a queue's messages. The history records no state before and after, because the definition stays the
-     * same.
-     */
+    /** Returns the subject for an operation that leaves the definition unchanged, so the history records no state. */
     private static Mutation.Subject subject(String vhost, String name) {
         return new Mutation.Subject(KIND, vhost, name, null);
     }

@@ -40,7 +40,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 import tools.jackson.databind.JsonNode;
 
-/** The page of one queue: its copies, effective policy, consumers and bindings, and the actions on it. */
+/** Serves the detail page of a queue, with its replicas, effective policy, consumers, bindings and actions. */
 @Page
 class QueuePage {
     private static final int MAX_FETCH_COUNT = 100;
@@ -64,7 +64,7 @@ class QueuePage {
         return page(vhost, name, frame, model);
     }
 
-    /** Takes the name from the query, for names that cannot be part of a path. */
+    /** Takes the name as a query parameter, for names that cannot appear in a path. */
     @GetMapping("/queue")
     String queueByQuery(
             @RequestParam String vhost,

@@ -38,10 +38,10 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The list of queues, with quick filters that show how many queues they match. */
+/** Serves the queue list page, whose quick filters show how many queues they match. */
 @Page
 class QueuePages {
-    /** The figure of each column that has one. */
+    /** Maps each numeric column to its metric. */
     private static final Map<String, QueueMeasure> MEASURES = Map.of(
             "consumers", QueueMeasure.CONSUMERS,
             "ready", QueueMeasure.READY,
@@ -198,7 +198,7 @@ class QueuePages {
     }
 
     private static boolean matchesQuickFilter(QueueSafety group, Map<String, String> parameters) {
-        // Internal queues hold messages too, so a question about replicas includes them.
+        // Internal queues hold messages too, so filters on replication include them.
         if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
         }

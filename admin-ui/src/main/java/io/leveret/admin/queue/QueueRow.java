@@ -21,12 +21,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A queue in the list, and at the top of its own page. */
+/** A queue, formatted for the queue list and for the header of its detail page. */
 public record QueueRow(QueueSafety safety, Clock clock) {
     /** A feature of a queue: an abbreviation, and a title that explains it. */
     public record Feature(String text, String title) {}
 
-    /** A number in a cell. Zero is muted, and an unknown number is a dash. */
+    /** A numeric table cell. Zero is muted, and an unknown value is shown as a dash. */
     public record NumericCell(String text, String css) {
         static NumericCell of(@Nullable Long value) {
             return new NumericCell(Formats.number(value), Objects.equals(value, 0L) ? "num zero" : "num");
@@ -63,7 +63,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Paths.queue(queue().vhost(), queue().name());
     }
 
-    /** The link to the form of the policy that applies; empty when none does. */
+    /** Returns a link to edit the queue's policy, or an empty string if it has none. */
     public String policyLink() {
         String policy = queue().policy();
         return policy == null ? "" : Paths.editPolicy("policies", queue().vhost(), policy);
@@ -120,7 +120,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Verdicts.pill(safety.verdict());
     }
 
-    /** What to do in an outage. Else the consequence of the verdict, such as "1,204 messages only on rabbit2". */
+    /** Returns advice during an outage, or else the verdict's consequence, such as "1,204 messages only on rabbit2". */
     public String verdictNote() {
         return switch (safety.reason()) {
             case NO_SPARE_NODE -> "no node to spare";
@@ -144,7 +144,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         };
     }
 
-    /** Says what is wrong with the queue, what that costs, and what to do. */
+    /** Describes the queue's problem, its impact and the remedy. */
     public String sentence() {
         String finding = "This queue has " + Verdicts.finding(safety.reason(), List.of(safety));
         return switch (safety.verdict()) {
@@ -161,7 +161,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         };
     }
 
-    /** For an incomplete queue with a worse verdict, which must not hide this; otherwise empty. */
+    /** Describes the missing messages of an incomplete queue if a worse verdict would hide them. Otherwise empty. */
     public String absentMessages() {
         SafetyReason awayReason = SafetyReason.MESSAGES_AWAY;
         return safety.reason() == awayReason || !safety.reasons().contains(awayReason)
@@ -213,7 +213,7 @@ public record QueueRow(QueueSafety safety, Clock clock) {
         return Formats.number(stats == null ? null : stats.consumers());
     }
 
-    /** The share of the time in which no message waited for a consumer; a dash without consumers. */
+    /** Returns the percentage of time during which no message waited for a consumer, or a dash without consumers. */
     public String capacity() {
         QueueFigures stats = queue().figures();
         Double capacity = stats == null || Objects.equals(stats.consumers(), 0) ? null : stats.consumerCapacity();

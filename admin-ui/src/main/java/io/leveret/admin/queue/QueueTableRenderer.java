@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the rows of the list of queues. In a template a row takes about 80 expressions, and interpreting those of 500
- * rows takes most of a second. The headings are in {@code queue/list.html}, in the same order. One thread.
+ * Renders the rows of the queue list. A template needs about 80 expressions per row, which takes almost a second for
+ * 500 rows. The headings are in {@code queue/list.html}, in the same order. Not thread-safe.
  */
 final class QueueTableRenderer {
     private final HtmlBuilder html = new HtmlBuilder();
@@ -21,7 +21,6 @@ final class QueueTableRenderer {
         this.showVhosts = showVhosts;
     }
 
-    /** The HTML of the rows. */
     static String render(List<QueueRow> rows, ColumnSelection columns, boolean showVhosts) {
         QueueTableRenderer table = new QueueTableRenderer(columns, showVhosts);
         rows.forEach(table::writeRow);
@@ -115,7 +114,7 @@ final class QueueTableRenderer {
 
     private void writeSafety(Pill verdict, String note) {
         openCell("Safety", "half");
-        // One line has no room for the note. A card shows it, and so does the page of the queue.
+        // A table row has no space for the note, so it is visible only in the card layout and on the queue page.
         writePill(note.isEmpty() ? verdict : new Pill(verdict.kind(), verdict.text(), note));
         if (!note.isEmpty()) {
             html.element("small", note, "class", "muted note");
@@ -133,13 +132,13 @@ final class QueueTableRenderer {
         return html.element("span", pill.text(), "class", "pill " + pill.kind(), "title", pill.title());
     }
 
-    /** Leaves the element open. */
+    /** Opens an element for a replica. The caller must close it. */
     private HtmlBuilder openReplica(String tag, ReplicaBadge badge) {
         return html.open(tag, "class", "copy " + badge.kind(), "title", badge.title())
                 .text(badge.shortNode() + badge.stateSuffix());
     }
 
-    /** Leaves the cell open. */
+    /** Opens a table cell. The caller must close it. */
     private HtmlBuilder openCell(String label, String css) {
         return html.open("td", "role", "cell", "data-label", label, "class", css);
     }

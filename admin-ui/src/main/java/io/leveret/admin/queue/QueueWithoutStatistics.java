@@ -7,7 +7,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A queue without statistics ({@code disable_stats}), but with its totals if {@code enable_queue_totals} is also set.
+ * Strips the statistics from a queue's JSON for {@code disable_stats}, except for the totals if
+ * {@code enable_queue_totals} is also set.
  */
 final class QueueWithoutStatistics {
     private static final List<String> BASIC_FIELDS = List.of(

@@ -13,7 +13,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** /api/queues/quorum: the members of quorum queues. */
+/** Serves /api/queues/quorum, the membership of quorum queues. */
 @Api
 class QuorumApi {
     private final BrokerQueries queries;
@@ -34,7 +34,7 @@ class QuorumApi {
                 replication.replicas().stream().map(ReplicaView::asQuorumMember).toList());
     }
 
-    /** Refuses with 400, because clients take a 404 for "there is nothing to do". */
+    /** Responds with 400, because clients interpret 404 as "nothing to do". */
     @PostMapping({"/queues/quorum/{vhost}/{name}/replicas/add", "/queues/quorum/replicas/on/{node}/grow"})
     void add() {
         throw manualPlacementError();

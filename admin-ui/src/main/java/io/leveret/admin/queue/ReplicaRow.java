@@ -7,9 +7,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a queue, as the queue's page shows it.
+ * A row of the replica table on the queue page.
  *
- * @param isNeeded whether its node is absent, and may have messages that the leader lacks
+ * @param isNeeded whether the replica's node is absent and may have messages that the leader lacks
  */
 public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
     public String behind() {
@@ -24,7 +24,7 @@ public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
         return mark.replica().sync();
     }
 
-    /** "58 MB left at 12 MB/s, about 4 s" */
+    /** Describes the synchronisation progress, such as "58 MB left at 12 MB/s, about 4 s". */
     public String progress() {
         ReplicaView.SyncView sync = sync();
         if (sync == null) {

@@ -5,7 +5,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.view.TailedMessage;
 
-/** A message in the tail of a queue, as the page shows it. */
+/** A message from the tail of a queue, formatted for display. */
 public record TailRow(TailedMessage message) {
     public Pill state() {
         return Pill.of(message.state().equals("unacked") ? "busy" : "", message.state());

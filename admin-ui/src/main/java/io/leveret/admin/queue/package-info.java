@@ -1,4 +1,4 @@
-/** Queues. */
+/** The HTTP API and pages for queues. */
 @NullMarked
 package io.leveret.admin.queue;
 

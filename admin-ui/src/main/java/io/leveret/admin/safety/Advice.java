@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The next step for a queue that is not safe, as one sentence. */
+/** Produces a one-sentence recommendation for a queue that is not safe. */
 public final class Advice {
     private Advice() {}
 
-    /** The step for one queue. */
+    /** Returns the advice for a single queue. */
     public static String of(QueueSafety safety) {
         return of(safety, safety.reason());
     }
 
-    /** The step for these queues, which all have this reason. */
+    /** Returns the advice for queues that are all unsafe for the given reason. */
     public static String of(SafetyReason reason, List<QueueSafety> queues) {
         QueueSafety first = queues.get(0);
         if (reason == SafetyReason.MESSAGES_AWAY) {
@@ -27,7 +27,7 @@ public final class Advice {
         return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
     }
 
-    /** The absent nodes that may have messages which the leaders lack. */
+    /** Returns the absent nodes that may have messages which the leaders lack. */
     public static List<String> nodesWithMissingMessages(List<QueueSafety> queues) {
         return queues.stream()
                 .flatMap(queue -> queue.messagesOn().stream())
@@ -60,7 +60,7 @@ public final class Advice {
         };
     }
 
-    /** The step for all queues with this reason. */
+    /** Returns the general advice for a reason, independent of any particular queue. */
     public static String of(SafetyReason reason, ClusterState cluster) {
         return switch (reason) {
             case NO_LEADER -> recoverNodesAdvice(cluster, "Wait for the nodes that have just started.");
@@ -95,7 +95,7 @@ public final class Advice {
         };
     }
 
-    /** For nodes that may have messages which the leader lacks. */
+    /** Returns the advice for absent nodes that may have messages which the leader lacks. */
     private static String keepDisksAdvice(Collection<String> nodes) {
         return "Start " + String.join(" and ", nodes)
                 + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums the nodes' forecasts for the loss of one running node, if the others keep the majority.
+ * Aggregates the per-queue forecasts for the loss of one running node, assuming that the others keep the majority.
  *
- * @param leads queues that the node leads, without temporary ones
- * @param messagesAbsent the messages that the incomplete queues would lack; null if that is unknown for any of them
+ * @param leads number of queues that the node leads, excluding temporary ones
+ * @param messagesAbsent number of messages that the incomplete queues would lack; null if unknown for any of them
  */
 public record NodeLoss(
         String node,
@@ -59,7 +59,7 @@ public record NodeLoss(
         return count(Effect.DELETED);
     }
 
-    /** Including the deleted ones. */
+    /** Returns the number of queues that would become unavailable, including those that would be deleted. */
     public int unavailable() {
         return count(Effect.STOPS) + deleted();
     }

@@ -16,30 +16,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's safety as the pages show it. The verdict and the forecasts are those of the node that responded. The admin only
- * makes them worse by what it observes and the metadata does not record: alarms, and nodes that are paused or do not respond.
+ * The safety assessment of a queue, as displayed in the UI. The verdict and forecasts come from the responding node.
+ * The admin only downgrades them, based on conditions that the metadata does not record: alarms, and paused or
+ * unresponsive nodes.
  *
- * @param replicas the leader first
- * @param names the queues for which all this holds: the queue itself, or the group whose example it is
+ * @param replicas the replicas, leader first
+ * @param names the queues that this assessment covers: the queue itself, or all queues of the group that it represents
  */
 public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterState cluster, List<String> names) {
 
-    /** The state of a copy whose node runs and serves nobody. */
+    /** The state of a replica whose node is running but not serving clients. */
     static final String NODE_PAUSED = "node paused";
 
-    /** The forecasts assume that a majority is left, which is doubtful with these reasons. */
+    /** Reasons that invalidate the forecasts, which assume that a majority survives. */
     private static final Set<SafetyReason> REASONS_WITHOUT_FORECAST = Set.of(
             SafetyReason.NO_SPARE_NODE,
             SafetyReason.LINK_BROKEN,
             SafetyReason.LEADER_UNREACHABLE,
             SafetyReason.NODE_SILENT);
 
-    /** Judges a queue in the present state of the nodes. */
+    /** Assesses a queue, given the current state of the nodes. */
     public static QueueSafety of(QueueView queue, ClusterState cluster) {
         return of(new QueueGroup(queue, List.of(queue.name())), cluster);
     }
 
-    /** Judges all queues of a group at once. */
+    /** Assesses all queues of a group together. */
     public static QueueSafety of(QueueGroup group, ClusterState cluster) {
         QueueView queue = group.example();
         List<ReplicaView> reportedReplicas = reportedReplicas(queue);
@@ -59,7 +60,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return replication == null ? List.of() : replication.replicas();
     }
 
-    /** The number of queues for which all this holds. */
+    /** Returns the number of queues that this assessment covers. */
     public int count() {
         return names.size();
     }
@@ -83,7 +84,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return reason().verdict();
     }
 
-    /** The first thing that an operator must put right. */
+    /** Returns the most severe reason, which an operator should address first. */
     public SafetyReason reason() {
         if (!cluster.hasMajority()) {
             return SafetyReason.NO_MAJORITY;
@@ -106,14 +107,14 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return hasUnresponsiveReplica() ? SafetyReason.MIRROR_SILENT : null;
     }
 
-    /** Its reason, and {@code MESSAGES_AWAY} as well, which nothing worse may hide. */
+    /** Returns {@link #reason}, plus {@code MESSAGES_AWAY} if it applies, so that a worse reason does not hide it. */
     public Set<SafetyReason> reasons() {
         return messagesOn().isEmpty() ? EnumSet.of(reason()) : EnumSet.of(reason(), SafetyReason.MESSAGES_AWAY);
     }
 
     /**
-     * Whether the node has made forecasts, and for the same running nodes that the admin sees. Either may learn of a loss some
-     * seconds before the other.
+     * Whether the node provided forecasts, and based them on the same running nodes that the admin sees. Either side
+     * may detect a failure a few seconds before the other.
      */
     public boolean hasForecast() {
         return reportedSafety() != null
@@ -139,37 +140,37 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return replication == null ? null : replication.safety();
     }
 
-    /** The absent nodes that may have messages which the leader lacks. */
+    /** Returns the absent nodes that may have messages which the leader lacks. */
     public List<String> messagesOn() {
         ReplicationView replication = queue.replication();
         return replication == null ? List.of() : Objects.requireNonNullElse(replication.messagesOn(), List.of());
     }
 
-    /** About how many messages an incomplete queue lacks; null if that is unknown. */
+    /** Returns the approximate number of messages that an incomplete queue lacks, or null if unknown. */
     public @Nullable Long messagesAbsent() {
         ReplicaView leader = leader();
         return leader == null ? null : leader.behind();
     }
 
-    /** {@code NONE} also if the node has made no forecast. */
+    /** Returns the forecast effect of losing the node, or {@code NONE} if there is no forecast. */
     public Effect effectOfLosing(String node) {
         SafetyView reported = reportedSafety();
         return reported == null ? Effect.NONE : reported.effectOfLosing(node);
     }
 
-    /** Whether a mirror stays without the backlog until an operator synchronises it. */
+    /** Whether a mirror will lack the backlog until an operator synchronises it. */
     public boolean needsSync() {
         SafetyView reported = reportedSafety();
         return reported != null && reported.needsSync();
     }
 
-    /** A node that is down leads nothing. */
+    /** Whether the node is the queue's leader and is running. */
     public boolean isLedBy(String node) {
         ReplicaView leader = leader();
         return leader != null && leader.isRunning() && leader.node().equals(node);
     }
 
-    /** The most messages that a running mirror lacks, for any may be promoted; null if that is unknown for one. */
+    /** Returns the largest lag among the running mirrors, since any may be promoted. Null if any lag is unknown. */
     public @Nullable Long messagesAtRisk() {
         List<ReplicaView> running =
                 mirrors().stream().filter(ReplicaView::isRunning).toList();
@@ -203,7 +204,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return mirrors().stream().anyMatch(mirror -> !mirror.isRunning());
     }
 
-    /** The number of copies in sync. A confirm waits for all of them. */
+    /** Returns the number of in-sync replicas. A confirm waits for all of them. */
     public long inSync() {
         return replicas.stream().filter(ReplicaView::isInSync).count();
     }

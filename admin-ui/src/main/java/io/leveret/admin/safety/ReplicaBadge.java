@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * A copy of a queue as a coloured label.
+ * A coloured label that shows the state of a queue replica.
  *
  * @param kind the CSS class
  * @param words the state without the node's name: "in sync", "syncing 42 %", "lagging 1,204", "down 12 min"
@@ -38,7 +38,7 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
         return replica.node();
     }
 
-    /** The text after the node's name. A mirror in sync has none. */
+    /** Returns the text to append to the node's name, which is empty for the leader and in-sync mirrors. */
     public String stateSuffix() {
         return replica.state().equals(ReplicaView.State.IN_SYNC)
                         || replica.state().equals(ReplicaView.State.LEADER)

@@ -1,4 +1,4 @@
-/** Computes the consequences of the loss of a node. Pure functions of the data from the nodes. */
+/** Computes the consequences of losing a node, as pure functions of the data that the nodes report. */
 @NullMarked
 package io.leveret.admin.safety;
 

@@ -17,7 +17,10 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Compresses and encrypts a text for one owner, so that only an admin with the cluster's secret can read or write it. Any thread. */
+/**
+ * Compresses and encrypts a string, bound to an owner, so that only an admin with the cluster secret can read or forge
+ * it. Thread-safe.
+ */
 public final class CookieCipher {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -25,7 +28,7 @@ public final class CookieCipher {
     private final SecureRandom random = new SecureRandom();
     private final SecretKeySpec key;
 
-    /** @param purpose each has its own key */
+    /** @param purpose a label from which, together with the secret, a separate key is derived */
     public CookieCipher(String purpose, String secret) {
         try {
             key = new SecretKeySpec(
@@ -51,7 +54,7 @@ public final class CookieCipher {
         }
     }
 
-    /** Empty unless it was sealed with this secret for this owner. */
+    /** Decrypts a value. Returns empty unless it was encrypted with this key for this owner. */
     public Optional<String> decrypt(String ciphertext, String owner) {
         try {
             byte[] payload = Base64.getUrlDecoder().decode(ciphertext);
@@ -68,7 +71,7 @@ public final class CookieCipher {
         }
     }
 
-    /** @param nonce its first bytes count */
+    /** @param nonce an array that starts with the nonce */
     private Cipher newCipher(int mode, byte[] nonce, String owner) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce, 0, NONCE_BYTES));

@@ -10,14 +10,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A value that the browser keeps until it closes, and that only the admins of the cluster can read or write. It has an end of
- * validity. A long one takes several cookies. Any thread.
+ * A browser-session cookie with an expiry time, which only the cluster's admins can read or write. A long value is
+ * split across several cookies. Thread-safe.
  */
 public final class EncryptedCookie<T> {
-    /** With the other headers, this fits into HAProxy's default buffer of 16 kB. */
+    /** Maximum encoded length. Together with the other headers, it fits in HAProxy's default 16 kB buffer. */
     static final int MAX_CHARS = 10_000;
 
-    /** Browsers take 4,096 bytes for a cookie with its name and attributes. */
+    /** Browsers limit a cookie to 4,096 bytes, including its name and attributes. */
     private static final int PART_CHARS = 3_400;
 
     private static final int MAX_PARTS = (MAX_CHARS + PART_CHARS - 1) / PART_CHARS;
@@ -34,7 +34,7 @@ public final class EncryptedCookie<T> {
         this.clock = clock;
     }
 
-    /** The number of characters that the value takes. */
+    /** Returns the encoded length of the value, in characters. */
     int encodedLength(T value) {
         return encode(value, Long.MAX_VALUE).length();
     }
@@ -49,7 +49,7 @@ public final class EncryptedCookie<T> {
                 name);
     }
 
-    /** @param value at most {@link #MAX_CHARS} long */
+    /** @param value its encoded length must not exceed {@link #MAX_CHARS} */
     public void write(T value, long expiresAtMillis, HttpServletRequest request, HttpServletResponse response) {
         replace(encode(value, expiresAtMillis), request, response);
     }
@@ -68,7 +68,7 @@ public final class EncryptedCookie<T> {
         }
     }
 
-    /** Empty if there is none, if it has expired, or if it is not from an admin of this cluster. */
+    /** Returns the value, or empty if it is missing, has expired or was not written by an admin of this cluster. */
     public Optional<T> read(HttpServletRequest request) {
         StringBuilder text = new StringBuilder();
         for (int part = 0; part < MAX_PARTS; part++) {
@@ -91,7 +91,7 @@ public final class EncryptedCookie<T> {
         return part == 0 ? name : name + "-" + part;
     }
 
-    /** A cookie for all paths of the admin, which scripts cannot read. An empty value removes it. */
+    /** Creates an HttpOnly cookie for all of the admin's paths. An empty value deletes the cookie. */
     public static Cookie newCookie(String name, String value, HttpServletRequest request) {
         Cookie cookie = new Cookie(name, value);
         cookie.setPath(request.getContextPath().isEmpty() ? "/" : request.getContextPath());

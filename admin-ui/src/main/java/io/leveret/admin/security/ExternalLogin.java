@@ -3,13 +3,13 @@ package io.leveret.admin.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser keeps of a login by LDAP, HTTP or OAuth 2. It gives no rights: {@link ExternalLoginManager#currentUser} asks a node for
- * those at each request.
+ * The browser-side state of an LDAP, HTTP or OAuth 2 login. It carries no permissions:
+ * {@link ExternalLoginManager#currentUser} fetches those from a node on every request.
  *
  * @param identity as in {@link SignedInUser}
  * @param stamp as in {@link SignedInUser}
- * @param untilMillis when the login ends at the latest
- * @param sso null after a login with a password
+ * @param untilMillis the latest time at which the login expires
+ * @param sso null for a password login
  */
 public record ExternalLogin(
         String identity,
@@ -21,8 +21,8 @@ public record ExternalLogin(
     /**
      * The session at the identity provider.
      *
-     * @param refreshToken null if the provider gave none, or if it did not fit
-     * @param idToken names the session at a logout; null if it did not fit
+     * @param refreshToken null if the provider issued none, or if it did not fit in the cookies
+     * @param idToken identifies the session at logout; null if it did not fit in the cookies
      */
     public record Sso(
             @Nullable String refreshToken, @Nullable String idToken, long renewAtMillis) {

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
-/** Begins, checks and renews the UI logins of users from LDAP, an HTTP service or an identity provider. Any thread. */
+/**
+ * Creates, validates and renews the UI logins of users from LDAP, an HTTP service or an identity provider. Thread-safe.
+ */
 @Component
 public class ExternalLoginManager {
-    /** A token is renewed this long before it expires, or after half of a shorter life. */
+    /** A token is renewed this long before it expires, or halfway through its lifetime if that is later. */
     private static final long RENEWAL_MARGIN_MILLIS = 30_000;
 
     private final BrokerQueries queries;
@@ -46,10 +48,10 @@ public class ExternalLoginManager {
     }
 
     /**
-     * The login of a user whom an external backend has accepted.
+     * Creates the login for a user who was authenticated by an external backend.
      *
-     * @param tokens null after a login with a password
-     * @throws LoginFailedException if the user may not use the UI, or if the login does not fit into cookies
+     * @param tokens null for a password login
+     * @throws LoginFailedException if the user may not use the UI, or if the login does not fit in the cookies
      */
     ExternalLogin createLogin(AuthenticatedUser user, @Nullable Tokens tokens) {
         return createLogin(user, tokens, clock.millis() + LoginCookie.VALIDITY.toMillis());
@@ -67,7 +69,7 @@ public class ExternalLoginManager {
         return fitToCookies(loginWithoutTokens, tokens, renewAt(external.expiresAt()), user.name());
     }
 
-    /** The login with as many of the tokens as fit into cookies. */
+    /** Returns the login with as many of the tokens as fit in the cookies. */
     private ExternalLogin fitToCookies(ExternalLogin login, @Nullable Tokens tokens, long renewAt, String user) {
         List<ExternalLogin> candidates = tokens == null
                 ? List.of(login)
@@ -90,10 +92,10 @@ public class ExternalLoginManager {
     }
 
     /**
-     * Lets the cluster check the access token, and replaces the browser's login by the new one.
+     * Validates the access token with the cluster, and replaces the browser's current login.
      *
      * @return false if the cluster refuses the token
-     * @throws LoginFailedException as {@link #createLogin}
+     * @throws LoginFailedException for the same reasons as {@link #createLogin}
      */
     public boolean logIn(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
         Optional<ExternalLogin> login =
@@ -106,9 +108,11 @@ public class ExternalLoginManager {
     }
 
     /**
-     * The user with the present rights; empty when the login has ended. Only the node's clock decides on expiry.
+     * Returns the user with up-to-date permissions, or empty if the login is no longer valid. Expiry is determined by
+     * the node's clock alone.
      *
-     * @throws ProviderException if the token has expired, and the provider is unavailable. The login goes on when it is back.
+     * @throws ProviderException if the token has expired and the provider is unavailable. The login resumes when it
+     *     recovers.
      */
     public Optional<AuthenticatedUser> currentUser(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
@@ -134,8 +138,8 @@ public class ExternalLoginManager {
         try {
             user = authenticate(LoginKind.TOKEN, tokens.accessToken(), request);
         } catch (BrokerUnavailableException | BrokerRefusedException | UnknownOutcomeException e) {
-            // The provider may have revoked the old refresh token. A response has room for only one set of these
-            // cookies.
+            // Save the new refresh token, as the old one may be revoked. Do so only on failure, because a response can
+            // hold just one set of these cookies.
             store.save(
                     fitToCookies(
                             login, tokens, Objects.requireNonNull(login.sso()).renewAtMillis(), login.identity()),
@@ -147,7 +151,7 @@ public class ExternalLoginManager {
             user.ifPresent(each -> store.save(createLogin(each, tokens, login.untilMillis()), request, response));
             return user;
         } catch (LoginFailedException e) {
-            // The next login fails for the same reason, and shows it.
+            // The next login attempt fails for the same reason, and displays it.
             return Optional.empty();
         }
     }

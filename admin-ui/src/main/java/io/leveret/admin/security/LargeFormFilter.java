@@ -12,11 +12,11 @@ import org.springframework.security.web.authentication.RememberMeServices;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Lets only users who are logged in send large forms, and only as many at a time as {@link RequestBodyLimiter} has room for. It
- * runs before the check of a form's token, for which Tomcat reads the whole form.
+ * Accepts large forms only from authenticated users, and only as many concurrently as {@link RequestBodyLimiter}
+ * allows. It runs before the CSRF check, which makes Tomcat read the whole form.
  */
 final class LargeFormFilter extends OncePerRequestFilter {
-    /** What a form of unknown length may have: {@code max-request-size} in application.yaml. */
+    /** The assumed size of a form of unknown length: {@code max-request-size} in application.yaml. */
     private static final long MAX_BYTES = 41 << 20;
 
     private final RequestBodyLimiter bodyLimiter;
@@ -51,13 +51,13 @@ final class LargeFormFilter extends OncePerRequestFilter {
         }
     }
 
-    /** The session may be that of another admin. */
+    /** Also checks the login cookie, because the session may be on another admin. */
     private boolean isLoggedIn(HttpServletRequest request, HttpServletResponse response) {
         return SecurityContextHolder.getContext().getAuthentication() != null
                 || loginCookie.autoLogin(request, response) != null;
     }
 
-    /** Not by an error page, which might read the form. */
+    /** Writes the response directly, because an error page might read the form. */
     private static void refuse(HttpServletResponse response, int status, String reason) throws IOException {
         response.setStatus(status);
         response.setContentType(MediaType.TEXT_PLAIN_VALUE);

@@ -17,11 +17,11 @@ import org.springframework.security.core.userdetails.UsernameNotFoundException;
 import org.springframework.security.web.authentication.rememberme.TokenBasedRememberMeServices;
 
 /**
- * Lets an internal user's login hold at every admin of the cluster, because a balancer may send each request to another one. An admin that has no
- * session for the browser begins one from this cookie.
+ * Makes an internal user's login valid on every admin of the cluster, because a load balancer may send each request to
+ * a different one. An admin that has no session for the browser creates one from this cookie.
  *
- * <p>The cookie has the user's name and the end of its validity. It is signed with the cluster's secret and the user's stamp, so
- * a new password or other tags make it void.
+ * <p>The cookie holds the user name and an expiry time. It is signed with the cluster secret and the user's stamp, so
+ * changing the password or tags invalidates it.
  */
 final class LoginCookie extends TokenBasedRememberMeServices {
     static final Duration VALIDITY = Duration.ofHours(8);
@@ -49,23 +49,26 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         try {
             return super.autoLogin(request, response);
         } catch (BrokerUnavailableException e) {
-            // The login form says why. The cookie stays, and counts again when a node answers.
+            // The login form explains the outage. Keep the cookie, which works again once a node responds.
             return null;
         }
     }
 
-    /** Removes an internal user's login from the browser. Its session may be at another admin, which this one cannot end. */
+    /**
+     * Removes an internal user's login and session cookies. The session may be on another admin, where it cannot be
+     * invalidated from this one.
+     */
     static void clear(HttpServletRequest request, HttpServletResponse response) {
         response.addCookie(EncryptedCookie.newCookie(NAME, "", request));
         ServletContext context = request.getServletContext();
         Cookie session =
                 EncryptedCookie.newCookie(context.getSessionCookieConfig().getName(), "", request);
-        // Tomcat does not know a prefix that a proxy has removed.
+        // Tomcat set this cookie without any path prefix that a proxy has stripped.
         session.setPath(context.getContextPath().isEmpty() ? "/" : context.getContextPath());
         response.addCookie(session);
     }
 
-    /** An external user's name must never get into this cookie, where it would stand for the internal user. */
+    /** Never stores an external user's name, which would be mistaken for the internal user of that name. */
     @Override
     public void onLoginSuccess(HttpServletRequest request, HttpServletResponse response, Authentication login) {
         if (login.getPrincipal() instanceof SignedInUser) {
@@ -95,7 +98,7 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         return new RememberMeAuthenticationToken(getKey(), ((Account) account).user, List.of());
     }
 
-    /** A user for Spring, with the stamp in the place of the password. */
+    /** Adapts a user to Spring Security, with the stamp in place of the password. */
     private static final class Account extends User {
         private final SignedInUser user;
 

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.springframework.stereotype.Component;
 
-/** Carries the reason of a failure to the login page in a cookie. In the URL, anybody could make that page show any text. */
+/**
+ * Passes the reason for a failed login to the login page in a cookie. A URL parameter would let anyone inject text into
+ * that page.
+ */
 @Component
 public class LoginFailureCookie {
     private static final Duration VALIDITY = Duration.ofMinutes(5);
@@ -23,7 +26,7 @@ public class LoginFailureCookie {
         this.clock = clock;
     }
 
-    /** Redirects to the login page, which shows the sentence. */
+    /** Redirects to the login page, which displays the message. */
     public void redirectWithError(String message, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         String truncated = message.length() > MAX_CHARS ? message.substring(0, MAX_CHARS) + "…" : message;

@@ -4,11 +4,11 @@ import io.leveret.admin.sso.SsoSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to log in to the admin. Bearer tokens need no setting here.
+ * The login methods that are enabled. Bearer tokens need no setting in the admin.
  *
- * @param hasBasicAuth whether the HTTP API takes passwords
- * @param hasPasswordForm whether the management UI does
- * @param sso null if single sign-on is off
+ * @param hasBasicAuth whether the HTTP API accepts passwords
+ * @param hasPasswordForm whether the management UI accepts passwords
+ * @param sso null if single sign-on is disabled
  */
 public record LoginSettings(
         boolean hasBasicAuth,

@@ -14,8 +14,8 @@ import org.springframework.security.web.context.HttpSessionSecurityContextReposi
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps an internal user's login in the session, and an {@link ExternalLogin} only in the browser. So every admin sees its
- * renewal and its end at once. A browser has one login: saving either kind removes the other.
+ * Stores an internal user's login in the session, and an {@link ExternalLogin} only in a cookie, so that every admin
+ * sees its renewal or logout immediately. A browser has a single login: saving one kind removes the other.
  */
 @Component
 class LoginStore extends HttpSessionSecurityContextRepository {
@@ -65,7 +65,7 @@ class LoginStore extends HttpSessionSecurityContextRepository {
         cookie.write(login, login.untilMillis(), request, response);
     }
 
-    /** The characters that the login takes in cookies. */
+    /** Returns the number of cookie characters needed to store the login. */
     int length(ExternalLogin login) {
         return cookie.encodedLength(login);
     }

@@ -14,7 +14,7 @@ import org.springframework.security.web.authentication.logout.LogoutSuccessHandl
 import org.springframework.stereotype.Component;
 import org.springframework.web.util.HtmlUtils;
 
-/** Leads a browser on after its logout: to the login page, or first to the identity provider, whose session must end too. */
+/** Redirects after logout to the login page, or first to the identity provider to end the session there too. */
 @Component
 class LogoutRedirectHandler implements LogoutSuccessHandler {
     private final LoginSettings settings;

@@ -15,7 +15,10 @@ import org.springframework.security.core.Authentication;
 import org.springframework.security.web.authentication.WebAuthenticationDetails;
 import org.springframework.stereotype.Component;
 
-/** Lets the cluster check the password from the login form. Spring finds this bean; naming it again would check a wrong one twice. */
+/**
+ * Checks the login form's password with the cluster. Spring detects this bean automatically, and registering it
+ * explicitly as well would check a wrong password twice.
+ */
 @Component
 class PasswordAuthenticationProvider implements AuthenticationProvider {
     private final BrokerQueries queries;

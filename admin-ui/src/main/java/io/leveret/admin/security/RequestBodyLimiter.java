@@ -5,18 +5,21 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the memory that the bodies of all requests take at a time, to half of the heap. A request reserves its part after
- * its login was checked, and before its body is read. Any thread.
+ * Limits the total memory used by concurrent request bodies to half of the heap. A request reserves memory after
+ * authentication, and before its body is read. Thread-safe.
  */
 public final class RequestBodyLimiter {
     /** A body up to this size needs no reservation. A login form is far smaller. */
     public static final int SMALL_BODY_BYTES = 16 << 10;
 
-    /** A body is there as bytes, as text, as values, and as the request to a node. Some of these are built by doubling. */
+    /**
+     * A body is held as bytes, as text, as parsed values and as the request to a node, partly in buffers that grow by
+     * doubling.
+     */
     private static final int COPY_FACTOR = 8;
-    /** Many small JSON values take this multiple of their text. */
+    /** Ratio of parsed size to text size for JSON that consists of many small values. */
     private static final int PARSE_EXPANSION_FACTOR = 30;
-    /** The number of values in a body is limited. */
+    /** Upper bound for the parsed values, whose number per body is limited. */
     private static final long MAX_PARSED_BYTES = 100 << 20;
 
     private static final int KIB = 1024;
@@ -26,7 +29,7 @@ public final class RequestBodyLimiter {
     private final int totalKib;
     private final Semaphore freeKib;
 
-    /** @param acquireTimeout how long a request waits for others to end */
+    /** @param acquireTimeout how long a request waits for memory to be released */
     public RequestBodyLimiter(long heapBytes, Duration acquireTimeout) {
         this.heapBytes = heapBytes;
         this.acquireTimeout = acquireTimeout;
@@ -34,17 +37,17 @@ public final class RequestBodyLimiter {
         this.freeKib = new Semaphore(totalKib, true);
     }
 
-    /** The largest body that fits into the heap, when no other is read beside it. */
+    /** Returns the size of the largest body that fits in the heap if no other is being read. */
     public long maxBodyBytes() {
         return heapBytes / COPY_FACTOR;
     }
 
-    /** The part of one request, which is returned when it closes. */
+    /** Creates an empty reservation for one request. Closing it releases the memory. */
     public Reservation newReservation() {
         return new Reservation();
     }
 
-    /** A body that is not read. The message is for the client. */
+    /** Thrown when a body is refused without being read. The message is intended for the client. */
     public static final class RefusedException extends RuntimeException {
         private final int status;
 
@@ -58,11 +61,15 @@ public final class RequestBodyLimiter {
         }
     }
 
-    /** One thread. */
+    /** The memory reserved by one request. Not thread-safe. */
     public final class Reservation implements AutoCloseable {
         private int reservedKib;
 
-        /** Reserves memory for the body, unless it is small or has its memory. @throws RefusedException if there is none */
+        /**
+         * Reserves memory for the body, unless it is small or already has a reservation.
+         *
+         * @throws RefusedException if the body is too large, or no memory becomes available in time
+         */
         public void reserve(long bytes) {
             if (bytes <= SMALL_BODY_BYTES || reservedKib > 0) {
                 return;

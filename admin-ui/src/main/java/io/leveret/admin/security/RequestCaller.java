@@ -9,7 +9,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** The user of the request that this thread serves. */
+/** Implements {@link Caller} with the security context of the current request. */
 @Component
 class RequestCaller implements Caller {
     @Override
@@ -19,7 +19,7 @@ class RequestCaller implements Caller {
 
     @Override
     public String identity() {
-        // The result of a form is read before a node has checked the login.
+        // A form's flash attributes are read before a node has validated the login.
         return principal() instanceof ExternalLogin login ? login.identity() : userAttribute(SignedInUser::identity);
     }
 

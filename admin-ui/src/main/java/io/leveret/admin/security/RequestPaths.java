@@ -4,7 +4,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
 import org.springframework.http.HttpHeaders;
 
-/** The admin may be served under a path prefix, which its own code does not see. */
+/** Request path helpers that hide the path prefix under which the admin may be served. */
 public final class RequestPaths {
     public static final String SSO_START = "/login/sso";
 
@@ -13,7 +13,7 @@ public final class RequestPaths {
 
     private RequestPaths() {}
 
-    /** The URL under which the browser reaches the admin, without a slash at its end. A proxy must pass the host on. */
+    /** Returns the admin's external base URL, without a trailing slash. A proxy must preserve the Host header. */
     public static String baseUrl(HttpServletRequest request) {
         return (request.isSecure() ? "https://" : "http://")
                 + Objects.requireNonNullElse(request.getHeader(HttpHeaders.HOST), request.getServerName())

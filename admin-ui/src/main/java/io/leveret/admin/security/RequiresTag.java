@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The tag that a path of the HTTP API, or a page, requires. Without this annotation it requires the tag management. The
- * HTTP API also requires access to the vhost that the path names.
+ * Specifies the user tag that an API endpoint or page requires. The default is the management tag. The HTTP API also
+ * requires access to the vhost named in the path.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})

@@ -12,12 +12,14 @@ import org.springframework.security.web.savedrequest.SavedRequest;
 import org.springframework.security.web.util.UrlUtils;
 import org.springframework.security.web.util.matcher.MediaTypeRequestMatcher;
 
-/** Remembers the page that a browser has asked for in a cookie, to show it after the login. */
+/** Saves the requested URL in a cookie, so that the browser can be redirected to it after login. */
 public final class SavedRequestCookie {
-    /** A longer one would not fit into a cookie. */
+    /** Longer URLs would not fit in a cookie. */
     private static final int MAX_URL = 2_000;
 
-    /** With all slashes after it, because a path that begins with two would lead to another host. */
+    /**
+     * Matches scheme, host and all following slashes, because a path that starts with two would lead to another host.
+     */
     private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
 
     static final RequestCache CACHE = createCache();
@@ -38,7 +40,7 @@ public final class SavedRequestCookie {
         CACHE.saveRequest(request, response);
     }
 
-    /** The remembered address has the scheme and host that the admin saw. Behind a proxy, only its path is the browser's. */
+    /** Redirects to the saved path. The saved scheme and host are dropped, because a proxy may have changed them. */
     public static void redirect(HttpServletRequest request, HttpServletResponse response) throws IOException {
         SavedRequest savedRequest = CACHE.getRequest(request, response);
         response.sendRedirect(

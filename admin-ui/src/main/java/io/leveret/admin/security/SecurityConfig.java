@@ -28,8 +28,9 @@ import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 
 /**
- * Configures authentication. Requests to the HTTP API have a password or a token each (see {@code ApiAccessInterceptor}); the management UI has
- * a login form or single sign-on. The cluster checks the passwords and tokens, and the admin stores no users.
+ * Configures authentication. Each HTTP API request carries a password or token (see {@code ApiAccessInterceptor}),
+ * while the management UI uses a login form or single sign-on. The cluster checks all credentials, and the admin stores
+ * no users.
  */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfig {
@@ -92,7 +93,7 @@ class SecurityConfig {
                         .authenticated())
                 .securityContext(context -> context.securityContextRepository(store))
                 .addFilterBefore(new LargeFormFilter(bodyLimiter, loginCookie), CsrfFilter.class)
-                // There is no session before a login, so that strangers take no memory.
+                // Create no session before login, so that anonymous requests use no memory.
                 .requestCache(cache -> cache.requestCache(SavedRequestCookie.CACHE))
                 .formLogin(form -> form.loginPage("/login")
                         .successHandler((request, response, login) -> SavedRequestCookie.redirect(request, response))
@@ -106,7 +107,7 @@ class SecurityConfig {
         return http.build();
     }
 
-    /** The header binds a whole host and its subdomains for a year. So the admin sends it only over TLS of its own. */
+    /** Sends HSTS only if the admin terminates TLS itself, because it binds a host and its subdomains for a year. */
     private static void configureHsts(HeadersConfigurer<HttpSecurity> headers) {
         headers.httpStrictTransportSecurity(
                 hsts -> hsts.requestMatcher(request -> request.getScheme().equals("https")));
@@ -126,26 +127,26 @@ class SecurityConfig {
         response.sendRedirect(request.getContextPath() + (lacksTag ? "/login?error=tags" : "/login?error"));
     }
 
-    /** One admin may show a form, and another one receive it. So the token of forms is not in the session. */
+    /** Stores the CSRF token in a cookie, not the session, because a form may be submitted to a different admin. */
     private static void storeCsrfTokenInCookie(CsrfConfigurer<HttpSecurity> csrf) {
         CookieCsrfTokenRepository tokens = new CookieCsrfTokenRepository();
         tokens.setCookieName("leveret-form");
         tokens.setCookieCustomizer(cookie -> cookie.sameSite("Lax"));
         XorCsrfTokenRequestAttributeHandler handler = new XorCsrfTokenRequestAttributeHandler();
-        // This makes the token at once. In the middle of a long page it would be too late for a cookie.
+        // Generate the token eagerly. In the middle of a long page it would be too late to set a cookie.
         handler.setCsrfRequestAttributeName(null);
         CsrfAuthenticationStrategy renewal = new CsrfAuthenticationStrategy(tokens);
         csrf.csrfTokenRepository(tokens)
                 .csrfTokenRequestHandler(handler)
                 .sessionAuthenticationStrategy((login, request, response) -> {
-                    // Forms that are open stay valid when another admin continues the login.
+                    // Keep the token when another admin resumes the login, so that open forms remain valid.
                     if (!(login instanceof RememberMeAuthenticationToken)) {
                         renewal.onAuthentication(login, request, response);
                     }
                 });
     }
 
-    /** Accepts any encoded character in paths of the HTTP API, because names of objects may contain all of them. */
+    /** Allows any encoded character in HTTP API paths, because object names may contain any character. */
     @Bean
     HttpFirewall firewall() {
         StrictHttpFirewall strict = new StrictHttpFirewall();

@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the oldest session when there are too many. Its user stays logged in by the {@link LoginCookie}, and loses only
- * choices such as columns. Tomcat's own limit would refuse new logins instead. Any thread.
+ * Invalidates the oldest session when there are too many. Its user stays logged in through the {@link LoginCookie}, and
+ * loses only preferences such as the selected columns. Tomcat's own limit would reject new logins instead. Thread-safe.
  */
 final class SessionLimiter implements HttpSessionListener {
     private final int maxSessions;
@@ -28,7 +28,7 @@ final class SessionLimiter implements HttpSessionListener {
             try {
                 oldest.invalidate();
             } catch (IllegalStateException e) {
-                // Its user has logged out, or its time is over.
+                // The session has already been invalidated by a logout or timeout.
             }
         }
     }

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.core.AuthenticatedPrincipal;
 
 /**
- * An authenticated user, with the rights that the tags give.
+ * An authenticated user, and the permissions that follow from the user's tags.
  *
  * @param vhosts the vhosts in which the user has a permission
- * @param stamp another one means that the user has a new password or other tags
- * @param external null for an internal user. Only those are kept in a session.
- * @param hasNamesake whether an internal user, who is somebody else, has the same name
+ * @param stamp changes whenever the user's password or tags change
+ * @param external null for an internal user. Only internal users are stored in a session.
+ * @param hasNamesake whether a different, internal user has the same name
  */
 public record SignedInUser(
         String name,
@@ -26,7 +26,7 @@ public record SignedInUser(
         implements AuthenticatedPrincipal, Serializable {
     private static final String INTERNAL = "internal";
 
-    /** @param queries is asked for a namesake, unless that makes no difference */
+    /** @param queries used to look for an internal user of the same name, where that affects access */
     public static SignedInUser of(AuthenticatedUser user, BrokerQueries queries) {
         AuthenticatedUser.External external = user.external();
         boolean hasNamesake = external != null
@@ -38,7 +38,7 @@ public record SignedInUser(
                 user.name(), List.copyOf(user.tags()), List.copyOf(user.vhosts()), user.stamp(), external, hasNamesake);
     }
 
-    /** Tells this user from those of other backends with the same name. */
+    /** Returns an identifier that distinguishes this user from users of the same name in other backends. */
     public String identity() {
         return identity(name, external);
     }
@@ -51,12 +51,12 @@ public record SignedInUser(
         return external == null ? name : external.ticket();
     }
 
-    /** Whether the rights are those of an internal user. Another backend may have checked the password. */
+    /** Whether the permissions come from an internal user, even if another backend checked the password. */
     public boolean isInternal() {
         return external == null || external.backend().endsWith(INTERNAL);
     }
 
-    /** Whether the connections and limits under this name are the user's own. They do not say which backend they are from. */
+    /** Whether connections and limits under the given name belong to this user. They do not record their backend. */
     public boolean owns(String user) {
         return name.equals(user) && !hasNamesake;
     }
@@ -74,17 +74,17 @@ public record SignedInUser(
         return has(Tag.ADMINISTRATOR);
     }
 
-    /** Whether the user may see objects of the vhost: with a permission in it, or as an administrator. */
+    /** Whether the user may see the vhost's objects, which requires a permission in it or the administrator tag. */
     public boolean maySee(String vhost) {
         return isAdministrator() || vhosts.contains(vhost);
     }
 
-    /** Whether the user may see the connections, channels and consumers of this one. */
+    /** Whether this user may see the connections, channels and consumers of the given user. */
     public boolean maySeeClientsOf(String user) {
         return has(Tag.MONITORING) || owns(user);
     }
 
-    /** Whether the list of vhosts shows this one. With the tag monitoring it shows all. */
+    /** Whether the vhost appears in this user's vhost list. The monitoring tag shows all vhosts. */
     public boolean mayList(String vhost) {
         return has(Tag.MONITORING) || vhosts.contains(vhost);
     }

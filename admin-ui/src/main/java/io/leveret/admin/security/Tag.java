@@ -2,11 +2,11 @@ package io.leveret.admin.security;
 
 import java.util.List;
 
-/** A user's tags. They give rights in the HTTP API and the management UI, but none over messages. */
+/** User tags, which grant access to the HTTP API and the management UI, but not to messages. */
 public enum Tag {
     /** May see and change objects in vhosts where the user has a permission. */
     MANAGEMENT("management"),
-    /** May also set policies and parameters there. */
+    /** May also set policies and parameters in those vhosts. */
     POLICYMAKER("policymaker"),
     /** May also see nodes, all connections and all vhosts. */
     MONITORING("monitoring"),
@@ -19,14 +19,16 @@ public enum Tag {
         this.tagName = tagName;
     }
 
-    /** Every tag but management implies management; administrator implies all. */
+    /**
+     * Whether the given tags include or imply this one. Every tag implies management, and administrator implies all.
+     */
     boolean isGrantedBy(List<String> tags) {
         return tags.contains(tagName)
                 || tags.contains(ADMINISTRATOR.tagName)
                 || (this == MANAGEMENT && (tags.contains(MONITORING.tagName) || tags.contains(POLICYMAKER.tagName)));
     }
 
-    /** As written in a user's tags. */
+    /** Returns the name that appears in a user's tag list. */
     public String word() {
         return tagName;
     }

@@ -1,4 +1,4 @@
-/** Authentication, and the rights that the tags of users give. */
+/** Authentication, and authorisation based on user tags. */
 @NullMarked
 package io.leveret.admin.security;
 

@@ -19,7 +19,7 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 
-/** /api/shovels: how the shovels are doing. */
+/** Serves /api/shovels, the status of shovels. */
 @Api
 class ShovelApi {
     private final BrokerQueries queries;

@@ -8,16 +8,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of the form for a shovel. Passwords do not go to the browser, and keys without a field keep their values.
+ * Backs the shovel form. Passwords are never sent to the browser, and keys without a form field keep their values.
  *
- * @param stored the definition so far; empty for a new shovel
+ * @param stored the existing definition; empty for a new shovel
  */
 public record ShovelForm(@Nullable String vhost, String name, Map<String, Object> stored) {
     static final ShovelForm NEW = new ShovelForm(null, "", Map.of());
 
     private static final String PASSWORD_MASK = "*****";
     private static final List<String> URI_KEYS = List.of("src-uri", "dest-uri");
-    /** Each has a former name without its prefix. */
+    /** Each of these keys also has a legacy name without the {@code src-} prefix. */
     private static final List<String> NUMERIC_KEYS = List.of("src-prefetch-count", "src-delete-after");
 
     private static final List<String> STRING_KEYS = List.of(
@@ -33,7 +33,7 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
         return NUMERIC_KEYS.contains(key) ? key.substring("src-".length()) : key;
     }
 
-    /** The text of a field. Several URIs are separated by spaces. */
+    /** Returns the text of a form field. Multiple URIs are separated by spaces. */
     public String field(String key) {
         Object value =
                 stored.getOrDefault(key, stored.getOrDefault(legacyKey(key), URI_KEYS.contains(key) ? "amqp://" : ""));
@@ -47,9 +47,9 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
     }
 
     /**
-     * The definition with these fields.
+     * Returns the stored definition, updated with the submitted fields.
      *
-     * @throws IllegalArgumentException if a changed URI still has the stand-in for its password
+     * @throws IllegalArgumentException if an edited URI still contains the password placeholder
      */
     Map<String, Object> merge(Map<String, String> fields) {
         Map<String, Object> definition = new LinkedHashMap<>(stored);
@@ -57,7 +57,7 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
                 .flatMap(List::stream)
                 .toList()) {
             String text = fields.getOrDefault(key, "").strip();
-            // An empty key is not the same as none, and the form cannot show the difference.
+            // Skip unchanged fields, because the form cannot distinguish an empty value from a missing one.
             if (stored.containsKey(key) && text.equals(field(key).strip())) {
                 continue;
             }

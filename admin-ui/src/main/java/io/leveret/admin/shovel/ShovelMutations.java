@@ -3,7 +3,7 @@ package io.leveret.admin.shovel;
 import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 
-/** The changes to a shovel. Its definition is a parameter. */
+/** Builds shovel mutations. A shovel is stored as a runtime parameter. */
 final class ShovelMutations {
     private static final String COMPONENT = "shovel";
 

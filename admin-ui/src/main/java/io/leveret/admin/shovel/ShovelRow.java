@@ -6,9 +6,9 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ShovelView;
 import org.jspecify.annotations.Nullable;
 
-/** A shovel as the list shows it. */
+/** A row of the shovel list. */
 public record ShovelRow(ShovelView shovel, ClusterState cluster) {
-    /** {@code queue orders, amqp://} */
+    /** Describes the source, such as {@code queue orders at amqp://}. */
     public String source() {
         return describeEndpoint(shovel.sourceQueue(), shovel.sourceExchange(), shovel.sourceUri());
     }
@@ -40,18 +40,18 @@ public record ShovelRow(ShovelView shovel, ClusterState cluster) {
         return shovel.state().equals("paused");
     }
 
-    /** Whether the configuration of a node defines it. */
+    /** Whether the shovel is defined in a node's configuration. */
     public boolean isStatic() {
         return shovel.definedIn() != null;
     }
 
-    /** {@code 1,204, the last at 2026-03-12 09:14:03} */
+    /** Describes the messages moved so far, such as {@code 1,204, the last at 2026-03-12 09:14:03}. */
     public String moved() {
         String count = Formats.number(shovel.moved());
         return shovel.movedAt() == null ? count : count + ", the last at " + shovel.movedAt();
     }
 
-    /** For a link from an active cluster: {@code 12 messages and 3 seconds behind}; null for other shovels. */
+    /** Describes a replication link's lag, such as {@code 12 messages and 3 seconds behind}. Null for other shovels. */
     public @Nullable String lag() {
         if (shovel.waiting() == null) {
             return null;

@@ -1,4 +1,4 @@
-/** The states of shovels: the HTTP API and the management UI. */
+/** The HTTP API and pages for shovels. */
 @NullMarked
 package io.leveret.admin.shovel;
 

@@ -8,11 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Gives calls with the same key one result, or one failure, for a time. Any thread. Bound: {@link #MAX_KEYS} results. */
+/**
+ * Coalesces calls with the same key, and briefly caches their result or failure. Thread-safe. Bound: {@link #MAX_KEYS}
+ * results.
+ */
 final class CallCoalescer<T> {
     private static final int MAX_KEYS = 500;
 
-    /** From the end of the call, which may have waited for a timeout. */
+    /** How long a failure is cached. Measured from the end of the call, which may have run into a timeout. */
     private static final Duration FAILURE_TTL = Duration.ofSeconds(5);
 
     private final Duration ttl;
@@ -21,7 +24,7 @@ final class CallCoalescer<T> {
 
     private record Call<T>(long expiresAtMillis, CompletableFuture<T> result) {}
 
-    /** @param ttl how long a result counts, from the start of its call */
+    /** @param ttl how long a result is cached, measured from the start of its call */
     CallCoalescer(Duration ttl, Clock clock) {
         this.ttl = ttl;
         this.clock = clock;

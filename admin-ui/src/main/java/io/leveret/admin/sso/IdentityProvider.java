@@ -25,9 +25,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * An identity provider, as its discovery document describes it. Spring's own discovery takes neither a CA nor another URL.
+ * An identity provider, as described by its discovery document. Spring's own discovery supports neither a custom CA nor
+ * a custom URL.
  *
- * @param endSessionUrl null if the provider has no logout
+ * @param endSessionUrl null if the provider has no logout endpoint
  */
 record IdentityProvider(
         ClientRegistration registration,
@@ -51,7 +52,7 @@ record IdentityProvider(
                 .clientAuthenticationMethod(
                         authenticationMethod(settings, document.path("token_endpoint_auth_methods_supported")))
                 .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
-                // Each request replaces it, because only that tells how the browser reaches the admin.
+                // A placeholder, replaced per request, because only the request shows the admin's external URL.
                 .redirectUri("{baseUrl}")
                 .scope(scopes)
                 .issuerUri(requireUrl(document, "issuer", url))
@@ -66,7 +67,9 @@ record IdentityProvider(
                 http);
     }
 
-    /** RabbitMQ's UI sends the secret in the form, so that is how clients are registered. */
+    /**
+     * Prefers sending the secret in the form body, because clients registered for RabbitMQ's UI are set up that way.
+     */
     private static ClientAuthenticationMethod authenticationMethod(SsoSettings settings, JsonNode supported) {
         if (settings.clientSecret().isEmpty()) {
             return ClientAuthenticationMethod.NONE;
@@ -93,14 +96,17 @@ record IdentityProvider(
         }
     }
 
-    /** Whether it is the v2 endpoint of Entra ID, which refuses the parameter {@code resource} on an error page of its own. */
+    /**
+     * Whether this is the v2 endpoint of Entra ID, which rejects the {@code resource} parameter on its own error page.
+     */
     boolean isEntra() {
         return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
     }
 
     /**
-     * The client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page application, whose requests need
-     * an {@code PublishId}. Other providers get none, because they would compare it with a list that may be empty.
+     * Returns the HTTP client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page
+     * application, whose requests need an {@code PublishId}. The header is not sent to other providers, which would
+     * check it against a possibly empty allow list.
      *
      * @param adminUrl any URL under which the browser reaches the admin
      */
@@ -113,7 +119,9 @@ record IdentityProvider(
                 : http;
     }
 
-    /** It fetches the keys for each token. Logins are rare, and a new key counts at once. */
+    /**
+     * Returns a decoder that fetches the keys for every token. Logins are rare, and new keys take effect immediately.
+     */
     JwtDecoder idTokenDecoder() {
         NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(fetchKeys()))
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))

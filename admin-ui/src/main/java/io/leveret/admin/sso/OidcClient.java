@@ -39,19 +39,23 @@ import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
 /**
- * The authorization code flow with PKCE, renewal and logout. It keeps nothing about a login, so each step may happen at another
- * admin. It first contacts the provider when somebody logs in. Failures are {@link ProviderException}s. Any thread.
+ * Implements the authorization code flow with PKCE, token renewal and logout. It holds no per-login state, so each step
+ * may run on a different admin. The provider is not contacted until the first login. Failures are reported as
+ * {@link ProviderException}. Thread-safe.
  */
 public final class OidcClient {
     private static final Logger LOG = LoggerFactory.getLogger(OidcClient.class);
 
-    /** Short, so that the login page can tell that the provider is down. */
+    /** Short, so that the login page can report that the provider is down. */
     private static final Duration DISCOVERY_TTL = Duration.ofSeconds(15);
 
-    /** Until then, requests that a browser sent before it had the new cookie have arrived. */
+    /** Long enough to cover requests that a browser sent before it received the renewed cookie. */
     private static final Duration RENEWAL_TTL = Duration.ofSeconds(30);
 
-    /** Anybody can begin a login, or return with a made-up code. A slow provider must not get all request threads that way. */
+    /**
+     * Limits concurrent login steps. Anyone can start a login or submit a fake code, which with a slow provider could
+     * otherwise exhaust the request threads.
+     */
     private static final int MAX_CONCURRENT_LOGINS = 20;
 
     private final Semaphore loginPermits = new Semaphore(MAX_CONCURRENT_LOGINS);
@@ -60,7 +64,7 @@ public final class OidcClient {
     private final CallCoalescer<IdentityProvider> discoveries;
     private final CallCoalescer<Optional<Tokens>> renewals;
 
-    /** Where the browser must go, and what its return is checked against. */
+    /** The URL to redirect the browser to, and the state against which the callback is validated. */
     public record Redirect(String url, PendingLogin pending) {}
 
     public OidcClient(SsoSettings settings, Clock clock) {
@@ -86,10 +90,11 @@ public final class OidcClient {
     }
 
     /**
-     * Begins a login. Like RabbitMQ's UI, it names the resource server as {@code audience} and as {@code resource}.
+     * Starts a login. Like RabbitMQ's UI, it sends the resource server id as both {@code audience} and
+     * {@code resource}.
      *
-     * @param hasResource false for a provider that has refused that parameter
-     * @param forcePrompt whether the provider must ask for the user, even if it has a session
+     * @param hasResource false if the provider has rejected the {@code resource} parameter
+     * @param forcePrompt whether the provider must prompt for credentials even if it has a session
      */
     public Redirect startLogin(
             HttpServletRequest request, String redirectUri, boolean hasResource, boolean forcePrompt) {
@@ -121,7 +126,7 @@ public final class OidcClient {
                         forcePrompt));
     }
 
-    /** Exchanges the code for tokens, and verifies the ID token. The caller has compared the state. */
+    /** Exchanges the code for tokens, and verifies the ID token. The caller must have checked the state parameter. */
     public Tokens finishLogin(PendingLogin pending, String code) {
         return withLoginPermit(() -> redeemCode(pending, code));
     }
@@ -168,11 +173,11 @@ public final class OidcClient {
     }
 
     /**
-     * New tokens, without an ID token; empty if the provider refuses. Requests of one login share the result, because a provider
-     * may revoke a refresh token that is used twice.
+     * Returns new tokens without an ID token, or empty if the provider refuses. Requests for the same login share one
+     * result, because a provider may revoke a refresh token that is used twice.
      *
-     * @param loginKey changes with each renewal
-     * @throws ProviderException if the provider is unavailable, so that the refresh token may still be good
+     * @param loginKey a key for the login, which changes with each renewal
+     * @throws ProviderException if the provider is unavailable, in which case the refresh token may still be valid
      */
     public Optional<Tokens> renew(String loginKey, String refreshToken, String adminUrl) {
         return renewals.get(loginKey, () -> {
@@ -192,7 +197,7 @@ public final class OidcClient {
         IdentityProvider provider = provider();
         RestClientRefreshTokenTokenResponseClient client = new RestClientRefreshTokenTokenResponseClient();
         client.setRestClient(provider.tokenEndpointClient(adminUrl));
-        // Spring demands the old access token, but does not send it.
+        // Spring requires the old access token, but does not send it.
         OAuth2AccessToken dummyAccessToken =
                 new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
         OAuth2AccessTokenResponse response = client.getTokenResponse(new OAuth2RefreshTokenGrantRequest(
@@ -200,7 +205,7 @@ public final class OidcClient {
         return new Tokens(response.getAccessToken().getTokenValue(), tokenValue(response.getRefreshToken()), null);
     }
 
-    /** Where a browser ends its session at the provider; empty if that has no such page. */
+    /** Returns the provider's logout URL, or empty if it has none. */
     public Optional<String> logoutUrl(@Nullable String idToken, String returnUrl) {
         return Optional.ofNullable(provider().endSessionUrl())
                 .map(url -> UriComponentsBuilder.fromUriString(url)

@@ -1,11 +1,11 @@
 package io.leveret.admin.sso;
 
 /**
- * What the admin must remember of an authorization request until the browser returns.
+ * The state of an authorization request, which is needed when the browser returns from the provider.
  *
- * @param verifier the secret of PKCE
- * @param hasResource whether the request had the parameter {@code resource}
- * @param asksAgain whether it had {@code prompt=login}
+ * @param verifier the PKCE code verifier
+ * @param hasResource whether the request included the {@code resource} parameter
+ * @param asksAgain whether the request included {@code prompt=login}
  */
 public record PendingLogin(
         String state, String nonce, String verifier, String redirectUri, boolean hasResource, boolean asksAgain) {

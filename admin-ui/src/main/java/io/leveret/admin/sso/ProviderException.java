@@ -1,6 +1,9 @@
 package io.leveret.admin.sso;
 
-/** The identity provider is unreachable, has refused, or has sent something unusable. The message is a sentence without secrets. */
+/**
+ * Thrown when the identity provider is unreachable, refuses a request or sends an invalid response. The message is
+ * user-facing, and contains no secrets.
+ */
 public final class ProviderException extends RuntimeException {
     ProviderException(String message) {
         super(message);

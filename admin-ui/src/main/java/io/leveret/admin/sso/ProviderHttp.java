@@ -33,7 +33,7 @@ final class ProviderHttp {
 
     private ProviderHttp() {}
 
-    /** @param caFile a PEM file, or empty */
+    /** @param caFile the path of a PEM file with CA certificates, or empty for the default trust store */
     static RestClient client(String caFile) {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
@@ -71,7 +71,7 @@ final class ProviderHttp {
         }
     }
 
-    /** Only 400 and 401 carry an error of OAuth 2, but some providers refuse a grant with 403. */
+    /** Accepts 400 and 401, which carry OAuth 2 errors, and 403, with which some providers refuse a grant. */
     private static ClientHttpResponse send(HttpRequest request, byte[] body, ClientHttpRequestExecution execution) {
         try (ClientHttpResponse response = execution.execute(request, body)) {
             int status = response.getStatusCode().value();
@@ -93,7 +93,6 @@ final class ProviderHttp {
         return new ProviderException("The identity provider is unavailable: " + reason + ".");
     }
 
-    /** A response that is in memory. */
     private record BufferedResponse(HttpStatusCode status, HttpHeaders headers, InputStream body)
             implements ClientHttpResponse {
         @Override
@@ -118,7 +117,7 @@ final class ProviderHttp {
 
         @Override
         public void close() {
-            // The connection is released already.
+            // The connection has already been released.
         }
     }
 }

@@ -5,11 +5,11 @@ import java.net.URISyntaxException;
 import java.util.List;
 
 /**
- * The admin as a client of an identity provider. What is not set is empty.
+ * The admin's OpenID Connect client settings. Unset values are empty strings.
  *
- * @param metadataUrl of the discovery document, if that is not in the usual place under {@code providerUrl}
+ * @param metadataUrl the URL of the discovery document, if it is not at the standard path under {@code providerUrl}
  * @param resourceServerId the audience that the nodes expect
- * @param caFile a PEM file; without it, Java's trust store counts
+ * @param caFile a PEM file with CA certificates; if empty, Java's trust store is used
  */
 public record SsoSettings(
         String clientId,

@@ -2,7 +2,7 @@ package io.leveret.admin.sso;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the identity provider has issued. */
+/** The tokens issued by the identity provider. */
 public record Tokens(
         String accessToken,
         @Nullable String refreshToken,

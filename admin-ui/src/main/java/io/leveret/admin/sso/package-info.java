@@ -1,4 +1,4 @@
-/** The OpenID Connect client for single sign-on. It gets tokens; only a node decides what they allow. */
+/** The OpenID Connect client for single sign-on. It only obtains tokens, which the nodes then authorise. */
 @NullMarked
 package io.leveret.admin.sso;
 

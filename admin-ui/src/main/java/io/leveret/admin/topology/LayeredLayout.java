@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 
 /**
  * Places the vertices of a small graph in columns, so that edges run from left to right (Sugiyama's method). An edge
- * that closes a circle runs backwards. An edge gets a lane of its own in each column that it passes, so it never
- * crosses a vertex. It also gets a lane at its right end, so that labels do not overlap. Pure.
+ * that closes a cycle runs backwards. An edge gets its own lane in each column that it passes through, so it never
+ * crosses a vertex. It also gets a lane at its right end, so that labels do not overlap. Deterministic.
  */
 final class LayeredLayout {
     private static final int LANE_HEIGHT = 20;
@@ -26,7 +26,7 @@ final class LayeredLayout {
     /** An edge between two different vertices, which are numbered from 0. */
     record Arc(int from, int to) {}
 
-    /** The room of a vertex, or of an edge that passes a column. */
+    /** The space occupied in a column by a vertex, or by an edge that passes through it. */
     static final class Slot {
         private final int minHeight;
         private final List<Slot> left = new ArrayList<>();
@@ -56,13 +56,13 @@ final class LayeredLayout {
         }
     }
 
-    /** The slots of an edge from left to right, with both its vertices. */
+    /** The route of an edge: its slots from left to right, including both vertices. */
     record Track(int index, List<Slot> slots, boolean isBackwards) {
         Slot last() {
             return slots.get(slots.size() - 1);
         }
 
-        /** The height at which it meets its right vertex. */
+        /** Returns the y coordinate at which the edge meets its right vertex. */
         int lastY() {
             List<Track> lanes = last().incoming;
             return last().middle() + (2 * lanes.indexOf(this) + 1 - lanes.size()) * LANE_HEIGHT / 2;
@@ -88,7 +88,7 @@ final class LayeredLayout {
             column.sort(Comparator.comparingInt(slot -> averageMiddle(slot.left)));
             stack(column, slot -> averageMiddle(slot.left));
         }
-        // Each vertex moves down to the first of its destinations, and then these move down to their first source.
+        // Move each vertex down to its topmost destination, and then each destination down to its topmost source.
         columns.descendingMap().values().forEach(column -> stack(column, slot -> topmostMiddle(slot.right)));
         columns.values().forEach(column -> stack(column, slot -> Math.max(topmostMiddle(slot.left), slot.middle())));
         vertices.forEach(vertex -> vertex.incoming.sort(Comparator.comparingInt(Track::penultimateY)));
@@ -98,7 +98,7 @@ final class LayeredLayout {
         return vertices.get(index);
     }
 
-    /** In the order of the arcs. */
+    /** Returns the tracks in the same order as the arcs. */
     List<Track> tracks() {
         return tracks;
     }
@@ -115,7 +115,9 @@ final class LayeredLayout {
                 .orElse(0);
     }
 
-    /** Each vertex comes before its destinations, except in circles. The search enters these from outside if it can. */
+    /**
+     * Sorts the vertices topologically, except within cycles. Starts from vertices without incoming edges if possible.
+     */
     private static List<Integer> topologicalOrder(int count, List<Arc> arcs) {
         Set<Integer> targets = arcs.stream().map(Arc::to).collect(Collectors.toSet());
         Set<Integer> visited = new HashSet<>();
@@ -176,7 +178,7 @@ final class LayeredLayout {
         tracks.add(track);
     }
 
-    /** Puts each slot as near to the wanted height as those above it allow. */
+    /** Places each slot as close to its desired position as the slots above it allow. */
     private static void stack(List<Slot> column, ToIntFunction<Slot> desiredMiddle) {
         int nextTop = GAP;
         for (Slot slot : column) {

@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A topology as the shapes of an SVG, in pixels. Pure. */
+/** Converts a topology to SVG shapes with pixel coordinates. Deterministic. */
 public final class TopologyDiagram {
     private static final int BOX_WIDTH = 204;
     private static final int CURVE_WIDTH = 44;
     private static final int LABEL_WIDTH = 126;
     private static final int MARGIN = 16;
 
-    /** An edge that runs backwards ends this far below those that leave the box. */
+    /** Vertical offset of a backward edge from the edges that leave the same box. */
     private static final int BACK_EDGE_OFFSET = 12;
 
-    /** What fits into a box and on an edge, in the monospaced font of the sheet. */
+    /** Number of monospaced character cells that fit in a box and on an edge. */
     private static final int NAME_CELLS = 25;
 
     private static final int LABEL_CELLS = 17;
 
-    /** From here on most characters take two cells. */
+    /** Most code points from this one upwards are two cells wide. */
     private static final int FIRST_WIDE_CODE_POINT = 0x2E80;
 
-    /** An exchange, a queue, or the number of those that are left out. */
+    /** The text of a box: an exchange, a queue, or a count of omitted vertices. */
     public record Caption(
             String css, String name, String note, @Nullable String link) {
         public String shortName() {
@@ -39,9 +39,9 @@ public final class TopologyDiagram {
         }
     }
 
-    /** A caption at its place. */
+    /** A caption with its position and size. */
     public record Box(Caption caption, int x, int y, int width, int height) {
-        /** The transformation that puts text into the middle. */
+        /** Returns the SVG transform that centres text in the box. */
         public String centre() {
             return "translate(" + (x + width / 2) + " " + (y + height / 2) + ")";
         }
@@ -54,7 +54,7 @@ public final class TopologyDiagram {
         }
     }
 
-    /** An edge in the table that says the same as the picture, with whole names. */
+    /** A row of the table that lists the diagram's edges with unabbreviated names. */
     public record Row(VertexLabel from, VertexLabel to, String reason, String keys) {}
 
     private record Stroke(LayeredLayout.Arc arc, String css, String label) {}
@@ -64,7 +64,7 @@ public final class TopologyDiagram {
     private final List<Row> rows = new ArrayList<>();
     private final LayeredLayout layout;
 
-    /** @param isFocused whether the user has chosen the only start */
+    /** @param isFocused whether the diagram is centred on a single vertex that the user selected */
     TopologyDiagram(String vhost, Topology topology, boolean isFocused) {
         List<VertexLabel> labels = topology.vertices().stream()
                 .map(vertex -> new VertexLabel(vhost, vertex))
@@ -140,7 +140,7 @@ public final class TopologyDiagram {
         return rows;
     }
 
-    /** Column by column, which is the order for the keyboard. */
+    /** Returns the boxes column by column, which determines the keyboard focus order. */
     public List<Box> boxes() {
         List<Box> boxes = new ArrayList<>();
         for (int i = 0; i < captions.size(); i++) {
@@ -185,7 +185,7 @@ public final class TopologyDiagram {
         return MARGIN + column * (BOX_WIDTH + CURVE_WIDTH + LABEL_WIDTH);
     }
 
-    /** Cuts the middle out, because long names mostly differ at one of their ends. */
+    /** Elides the middle of the text, because long names usually differ at the start or end. */
     static String abbreviate(String text, int cells) {
         int[] codePoints = text.codePoints().toArray();
         int maxLength =

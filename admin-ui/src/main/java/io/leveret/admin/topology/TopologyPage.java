@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The picture of one vhost: of all its exchanges, of what has a text in its name, or around one exchange or queue. */
+/** Serves a vhost's topology diagram: for all exchanges, filtered by name, or centred on one exchange or queue. */
 @Page
 class TopologyPage {
     private final BrokerQueries queries;
@@ -56,7 +56,7 @@ class TopologyPage {
         return "topology/page";
     }
 
-    /** A choice that was just made in the bar counts first, then the address, then an earlier choice. */
+    /** Picks the vhost just selected in the top bar, or else the one in the URL, or else an earlier selection. */
     private static String resolveVhost(Map<String, String> query, PageFrame frame) {
         if (frame.vhost().isEmpty()) {
             return query.getOrDefault(

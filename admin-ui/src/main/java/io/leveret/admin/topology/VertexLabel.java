@@ -6,7 +6,7 @@ import io.leveret.model.PercentEncoding;
 import io.leveret.model.control.Topology;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange or a queue in words and links. */
+/** The display text and links for an exchange or queue in the diagram. */
 public record VertexLabel(String vhost, Topology.Vertex vertex) {
     public String name() {
         return vertex.isQueue() ? vertex.name() : Formats.exchange(vertex.name());
@@ -20,12 +20,12 @@ public record VertexLabel(String vhost, Topology.Vertex vertex) {
         return vertex.type() == null;
     }
 
-    /** "topic exchange" */
+    /** Describes the vertex, such as "topic exchange". */
     public String what() {
         return isMissing() ? "× " + kind() + " does not exist" : vertex.type() + " " + kind();
     }
 
-    /** Its own page; null when it does not exist. */
+    /** Returns a link to the object's page, or null if it does not exist. */
     public @Nullable String link() {
         if (isMissing()) {
             return null;
@@ -33,7 +33,7 @@ public record VertexLabel(String vhost, Topology.Vertex vertex) {
         return vertex.isQueue() ? Paths.queue(vhost, vertex.name()) : Paths.exchange(vhost, vertex.name());
     }
 
-    /** The picture around it; null when it does not exist. */
+    /** Returns a link to the diagram centred on the object, or null if it does not exist. */
     @Nullable
     String diagramLink() {
         return isMissing()

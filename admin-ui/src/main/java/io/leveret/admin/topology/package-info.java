@@ -1,4 +1,4 @@
-/** The picture of exchanges, bindings and queues. */
+/** The diagram of exchanges, bindings and queues. */
 @NullMarked
 package io.leveret.admin.topology;
 

@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/permissions and /api/topic-permissions. */
+/** Serves /api/permissions and /api/topic-permissions. */
 @Api
 @RequiresTag(Tag.ADMINISTRATOR)
 class PermissionApi {

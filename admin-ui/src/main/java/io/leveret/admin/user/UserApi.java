@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/users and /api/whoami. */
+/** Serves /api/users, /api/user-limits and /api/whoami. */
 @Api
 class UserApi {
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values with which the forms of the page Users begin. They are those of a user when one is edited.
+ * The initial values of the forms on the Users page, taken from the user being edited, if any.
  *
- * @param name the edited user; empty for none
+ * @param name the user being edited, or empty
  */
 public record UserForms(String name, List<String> tags, PermissionView permission, TopicPermissionView topic) {
     private static final List<String> KNOWN_TAGS =
@@ -20,7 +20,7 @@ public record UserForms(String name, List<String> tags, PermissionView permissio
 
     private static final String MATCH_ALL = ".*";
 
-    /** @param query {@code in} and {@code exchange} choose among the user's permissions; otherwise the first is taken */
+    /** @param query {@code in} and {@code exchange} select one of the user's permissions; the default is the first */
     static UserForms of(
             @Nullable UserView user,
             List<PermissionView> permissions,
@@ -49,7 +49,7 @@ public record UserForms(String name, List<String> tags, PermissionView permissio
         return !name.isEmpty();
     }
 
-    /** The tags that have a box: those that give rights here, and all others of the user. */
+    /** Returns the tags that get a checkbox: the built-in ones, and any others that the user has. */
     public List<String> boxes() {
         return Stream.concat(KNOWN_TAGS.stream(), tags.stream()).distinct().toList();
     }

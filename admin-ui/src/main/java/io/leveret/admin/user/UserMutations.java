@@ -7,7 +7,7 @@ import io.leveret.model.control.PermissionDeclaration;
 import io.leveret.model.control.TopicPermissionDeclaration;
 import io.leveret.model.control.UserDeclaration;
 
-/** Builds the changes of users and permissions, for the API and the management UI. */
+/** Builds user and permission mutations for the HTTP API and the management UI. */
 final class UserMutations {
     private static final String USER = "user";
     private static final String PERMISSION = "permission";

@@ -83,7 +83,7 @@ class UserPages {
         String name = fields.getOrDefault("name", "");
         try {
             switch (fields.getOrDefault("do", "")) {
-                // Only a typed name is stripped. Any other names a user who exists, perhaps with a space.
+                // Strip only a newly typed name. An existing user's name may start or end with a space.
                 case "save" ->
                     flash.addFlashAttribute(
                             "done", save(fields.containsKey("edited") ? name : name.strip(), fields, tags));
@@ -130,7 +130,10 @@ class UserPages {
         return password.isEmpty() ? message + " The user has no password, and cannot log in with one." : message;
     }
 
-    /** Only a form that has shown the user's tags can take one away. They keep their order, or sessions would end. */
+    /**
+     * Only a form that displayed the user's tags can remove one. Their order is preserved, because changing it would
+     * invalidate sessions.
+     */
     private static List<String> mergeTags(
             @Nullable UserView existing, Map<String, String> fields, List<String> checkedTags) {
         List<String> retainedTags = new ArrayList<>(existing == null ? List.of() : existing.tags());

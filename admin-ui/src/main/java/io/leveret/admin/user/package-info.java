@@ -1,4 +1,4 @@
-/** Users, permissions and limits of users. */
+/** The HTTP API and pages for users, their permissions and their limits. */
 @NullMarked
 package io.leveret.admin.user;
 

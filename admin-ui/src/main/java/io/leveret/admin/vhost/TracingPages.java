@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Admin &gt; Tracing: switches the firehose of a vhost, and collects its copies in a queue whose tail shows them. */
+/** Admin &gt; Tracing: toggles a vhost's firehose, and collects the traced messages in a queue that can be tailed. */
 @Page
 @RequiresTag(Tag.ADMINISTRATOR)
 class TracingPages {
@@ -35,8 +35,8 @@ class TracingPages {
     private static final String REDIRECT = "redirect:/tracing";
 
     /**
-     * The limits keep a forgotten trace from filling a node. Its dead letters go in a circle and so are dropped: a
-     * policy for all queues would otherwise put them among the real ones.
+     * The limits prevent a trace that is left on from filling a node. The queue dead-letters to itself, which drops the
+     * messages. Otherwise a catch-all policy would mix them with real dead letters.
      */
     private static final QueueDeclaration TRACE_QUEUE_DECLARATION = new QueueDeclaration(
             false,
@@ -113,7 +113,7 @@ class TracingPages {
     }
 
     private void setTracing(String vhost, boolean isEnabled) {
-        // This refuses a vhost that was deleted meanwhile. Saving would create it again.
+        // Fail if the vhost has been deleted in the meantime, because saving would recreate it.
         queries.get(VhostMutations.path(vhost).withoutStatistics(), VhostView.class);
         commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isEnabled, null)));
     }

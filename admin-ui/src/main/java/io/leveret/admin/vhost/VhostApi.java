@@ -31,7 +31,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/** /api/vhosts and /api/vhost-limits. */
+/** Serves /api/vhosts and /api/vhost-limits. */
 @Api
 class VhostApi {
     private final BrokerQueries queries;
@@ -72,7 +72,7 @@ class VhostApi {
         return ApiResponses.of(commands.apply(VhostMutations.delete(vhost)));
     }
 
-    /** Does nothing on a running node, because every vhost runs there. */
+    /** A no-op for a running node, because every vhost runs on every node. */
     @PostMapping("/vhosts/{vhost}/start/{node}")
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {

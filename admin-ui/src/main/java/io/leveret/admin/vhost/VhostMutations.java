@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.ControlPath;
 import io.leveret.admin.cluster.Mutation;
 import io.leveret.model.control.VhostDeclaration;
 
-/** Builds the changes of vhosts, for the API and the management UI. */
+/** Builds vhost mutations for the HTTP API and the management UI. */
 final class VhostMutations {
     private static final String KIND = "vhost";
 

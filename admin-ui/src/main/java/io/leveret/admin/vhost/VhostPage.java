@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** The page of one vhost, with its limits and permissions. The pages of limits and of users handle its forms. */
+/** Serves the detail page of a vhost, with its limits and permissions. Its forms post to the limit and user pages. */
 @Page
 class VhostPage {
     private static final int NO_LIMIT = -1;
@@ -53,13 +53,13 @@ class VhostPage {
         return "vhost/page";
     }
 
-    /** Takes the name from the query, for names that cannot be part of a path. */
+    /** Takes the name as a query parameter, for names that cannot appear in a path. */
     @GetMapping("/vhost")
     String vhostByQuery(@RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
         return vhost(name, frame, model);
     }
 
-    /** Also those that are not set, because their rows tell the use. */
+    /** Includes limits that are not set, because their rows still show the current usage. */
     private List<LimitRow> limits(String vhost) {
         Map<String, Integer> configured = new HashMap<>();
         queries.list(ControlPath.of("vhost-limits", vhost), VhostLimitsView.class)

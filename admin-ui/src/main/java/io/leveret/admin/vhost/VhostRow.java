@@ -4,7 +4,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.view.VhostView;
 
-/** A vhost in the list, and at the top of its own page. */
+/** A vhost, formatted for the vhost list and for the header of its detail page. */
 public record VhostRow(VhostView vhost) {
     public String name() {
         return vhost.name();

@@ -1,4 +1,4 @@
-/** Virtual hosts, and the HTTP API of their limits. */
+/** The HTTP API and pages for virtual hosts, and the HTTP API for their limits. */
 @NullMarked
 package io.leveret.admin.vhost;
 

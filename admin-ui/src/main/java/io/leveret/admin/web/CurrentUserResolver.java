@@ -11,7 +11,7 @@ import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
-/** Passes the {@link SignedInUser} to the methods of controllers. */
+/** Resolves {@link SignedInUser} parameters of controller methods. */
 final class CurrentUserResolver implements HandlerMethodArgumentResolver {
     private static final SignedInUser ANONYMOUS = new SignedInUser("", List.of(), List.of(), "", null, false);
 

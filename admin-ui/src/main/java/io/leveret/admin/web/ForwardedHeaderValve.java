@@ -9,13 +9,15 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Gives a request the client's address and scheme, as a reverse proxy reports them. The address decides who is a loopback user,
- * so it counts only from {@link TrustedProxies}. The scheme only makes the sender's own cookies secure, so anybody may name it.
+ * Applies the client address and scheme reported by a reverse proxy. The address determines who counts as a loopback
+ * user, so it is accepted only from {@link TrustedProxies}. The scheme only marks the sender's own cookies as secure,
+ * so it is accepted from anyone.
  *
- * <p>Tomcat's valve for this has one list of proxies for both. A servlet filter would not reach the session cookie. Any thread.
+ * <p>Tomcat's own valve uses a single proxy list for both, and a servlet filter would not affect the session cookie.
+ * Thread-safe.
  */
 final class ForwardedHeaderValve extends ValveBase {
-    /** The first entry of either header is from the proxy next to the browser. */
+    /** The first entry of either header comes from the proxy closest to the browser. */
     private static final Pattern PROTO = Pattern.compile("(?i)https *(,|$)");
 
     private static final Pattern FORWARDED = Pattern.compile("(?i)[^,]*\\bproto=\"?https\\b");

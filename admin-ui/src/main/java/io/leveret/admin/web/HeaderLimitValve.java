@@ -11,8 +11,8 @@ import org.apache.catalina.valves.ValveBase;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Tomcat has one limit for the URL and all headers, which must be high for tokens and logins in cookies. This keeps the rest
- * small, because it is passed on to nodes, sessions and the history. Any thread.
+ * Limits the size of the URL and ordinary headers, which are passed on to nodes, sessions and the history. Tomcat's own
+ * limit covers all headers, and must be high to allow for tokens and login cookies. Thread-safe.
  */
 final class HeaderLimitValve extends ValveBase {
     private static final int MAX_CHARS = 8 << 10;

@@ -17,7 +17,7 @@ import org.thymeleaf.postprocessor.IPostProcessor;
 import org.thymeleaf.postprocessor.PostProcessor;
 import org.thymeleaf.templatemode.TemplateMode;
 
-/** Puts the path prefix before each link of a page as it is written out. So templates and rows write links from the root. */
+/** Prepends the path prefix to each link as a page is rendered, so that templates can use root-relative links. */
 public final class LinkPrefixHandler extends AbstractTemplateHandler {
     private static final List<String> LINK_ATTRIBUTES = List.of("href", "src", "action", "formaction");
 

@@ -17,10 +17,12 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.thymeleaf.TemplateEngine;
 
-/** Serves the admin under a path: one from the settings, or one that a proxy has removed and names in a header. */
+/**
+ * Serves the admin under a path prefix, which is either configured, or stripped by a proxy and reported in a header.
+ */
 @Configuration(proxyBeanMethods = false)
 public class PathPrefix {
-    /** Its characters need no escaping in a URL or in HTML. */
+    /** Matches a valid prefix, which needs no escaping in URLs or HTML. */
     public static final Pattern VALID_PREFIX = Pattern.compile("(/[\\w~-][\\w.~-]{0,63}){1,8}");
 
     @Bean
@@ -36,7 +38,10 @@ public class PathPrefix {
         };
     }
 
-    /** As in RabbitMQ, the root leads to the prefix. Health checks answer there too, because containers ask without knowing the prefix. */
+    /**
+     * Redirects the root to the prefix, as RabbitMQ does. Health checks are also served without the prefix, for
+     * container probes.
+     */
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> outsideThePrefix(
             @Value("${server.servlet.context-path:}") String prefix) {
@@ -50,7 +55,7 @@ public class PathPrefix {
         };
     }
 
-    /** Tomcat takes rules only once the valve has started. */
+    /** Sets the rules at startup, because Tomcat accepts them only once the valve has started. */
     private static final class RewriteRulesValve extends RewriteValve {
         private final String rules;
 
@@ -59,7 +64,7 @@ public class PathPrefix {
         }
 
         @Override
-        @SuppressWarnings("IllegalCatch") // the method declares nothing narrower
+        @SuppressWarnings("IllegalCatch") // setConfiguration declares Exception
         protected void startInternal() throws LifecycleException {
             super.startInternal();
             try {
@@ -70,13 +75,16 @@ public class PathPrefix {
         }
     }
 
-    /** Spring's filter for this header also believes {@code X-Forwarded-For}, with which anybody could be a loopback user. */
+    /**
+     * Handles {@code X-Forwarded-Prefix}. Spring's own filter also trusts {@code X-Forwarded-For}, which would let
+     * anyone pose as a loopback user.
+     */
     @Bean
     FilterRegistrationBean<Filter> forwardedPrefix() {
         FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>((request, response, chain) -> {
             HttpServletRequest http = (HttpServletRequest) request;
             String prefix = String.valueOf(http.getHeader("X-Forwarded-Prefix")).replaceFirst("/$", "");
-            // A proxy that leaves the configured prefix in the path may name it all the same.
+            // A proxy may send the header even though it leaves the configured prefix in the path.
             boolean wasStripped = VALID_PREFIX.matcher(prefix).matches()
                     && http.getContextPath().isEmpty();
             chain.doFilter(wasStripped ? new PrefixedRequest(http, prefix) : request, response);
@@ -86,7 +94,7 @@ public class PathPrefix {
         return filter;
     }
 
-    /** The request as the browser has sent it. */
+    /** Restores the prefix that the proxy stripped from the request. */
     private static final class PrefixedRequest extends HttpServletRequestWrapper {
         private final String prefix;
 
@@ -106,7 +114,7 @@ public class PathPrefix {
         }
 
         @Override
-        @SuppressWarnings("JdkObsolete") // the interface prescribes the type
+        @SuppressWarnings("JdkObsolete") // required by the interface
         public StringBuffer getRequestURL() {
             StringBuffer url = super.getRequestURL();
             return url.insert(url.length() - super.getRequestURI().length(), prefix);

@@ -15,9 +15,9 @@ import org.springframework.http.HttpStatus;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tomcat's HTTP/1.1 with a reason phrase in the status line: {@code 204 No Content}. Scripts and Go clients of RabbitMQ
- * compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat lacks that field, the admin
- * logs a warning and answers without the phrases, and {@code ReasonPhraseProtocolTest} fails.
+ * Extends Tomcat's HTTP/1.1 protocol to send a reason phrase in the status line: {@code 204 No Content}. Scripts and
+ * RabbitMQ's Go clients compare it. Tomcat has no setting for this, so a private field is replaced. If a later Tomcat
+ * lacks that field, the admin logs a warning and omits the phrases, and {@code ReasonPhraseProtocolTest} fails.
  */
 public final class ReasonPhraseProtocol extends AnyHostName {
     private static final String LINE_END = "\r\n";

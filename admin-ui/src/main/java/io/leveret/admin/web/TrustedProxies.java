@@ -4,9 +4,9 @@ import io.leveret.model.Networks;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The reverse proxies that may name a client's address. Pure: no name is looked up. */
+/** The reverse proxies that are trusted to report a client's address. Performs no DNS lookups. */
 public final class TrustedProxies {
-    /** Stands for a client whose address a proxy did not give. It is no loopback address. */
+    /** Placeholder for a client whose proxy reported no valid address. It does not count as loopback. */
     static final String UNKNOWN = "0.0.0.0";
 
     /** Some proxies add the client's port. */
@@ -14,13 +14,14 @@ public final class TrustedProxies {
 
     private final Networks networks;
 
-    /** @param list as for {@link Networks} */
+    /** @param list the proxies, in the format of {@link Networks} */
     public TrustedProxies(String list) {
         networks = new Networks(list);
     }
 
     /**
-     * The address of the client. Each proxy appends its peer, so the list is read from its end, as far as trusted proxies wrote it.
+     * Returns the client's address. Each proxy appends its peer, so the list is read backwards up to the first
+     * untrusted address.
      *
      * @param forwardedFor the values of all {@code X-Forwarded-For} headers, separated by commas
      */
@@ -36,7 +37,7 @@ public final class TrustedProxies {
         return client;
     }
 
-    /** A link-local peer has its interface after a percent sign. */
+    /** Ignores the zone id that follows a percent sign in link-local addresses. */
     private boolean isTrusted(String address) {
         return Networks.address(address.replaceFirst("%.*", ""))
                 .filter(networks::contains)

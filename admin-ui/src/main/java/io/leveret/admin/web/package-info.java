@@ -1,4 +1,4 @@
-/** Configures the web server. The packages below it hold what all features share. */
+/** Configures the web server. The subpackages contain code shared by all features. */
 @NullMarked
 package io.leveret.admin.web;
 

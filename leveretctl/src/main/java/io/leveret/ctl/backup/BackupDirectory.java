@@ -34,15 +34,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The files of a backup, which docs/operating/backup.md describes. The checksums are written last, and make it
- * complete.
+ * Reads and writes the files of a backup: see docs/operating/backup.md. The checksum file is written last, and marks
+ * the backup as complete.
  */
 public final class BackupDirectory {
     public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
     private static final String CHECKSUM_FILE = "SHA256SUMS";
     private static final String CHECKSUM_SEPARATOR = "  ";
-    /** Format 1 has no delayed messages and none of more than 32 MiB, and is otherwise the same. */
+    /** Format 1 is identical, except that it has no delayed messages and none larger than 32 MiB. */
     private static final int FORMAT = 2;
 
     private final Path directory;
@@ -52,7 +52,11 @@ public final class BackupDirectory {
         this.directory = directory;
     }
 
-    /** What a backup contains. @param id tells a cluster whether it has restored this backup before */
+    /**
+     * The table of contents of a backup.
+     *
+     * @param id lets a cluster detect that it has already restored this backup
+     */
     public record Manifest(int format, String id, String finished, List<SavedQueue> queues) {
         private long messages() {
             return queues.stream().mapToLong(SavedQueue::messages).sum();
@@ -71,10 +75,10 @@ public final class BackupDirectory {
         }
     }
 
-    /** A queue whose messages are in a file. */
+    /** A queue whose messages are stored in a backup file. */
     public record SavedQueue(String vhost, String name, String file, long messages) {}
 
-    /** Makes the folder, which must be new or empty. */
+    /** Creates the directory, which must be new or empty. */
     public void create() throws IOException {
         createDirectories(directory.toAbsolutePath());
         try (Stream<Path> files = Files.list(directory)) {
@@ -99,7 +103,7 @@ public final class BackupDirectory {
         }
     }
 
-    /** Writes a file with one value on each line. */
+    /** Writes a file with one JSON value per line. */
     public void write(String name, Iterator<?> values) throws IOException {
         MessageDigest digest = sha256();
         try (FileChannel file = newFile(name)) {
@@ -115,13 +119,13 @@ public final class BackupDirectory {
         checksums.put(name, HexFormat.of().formatHex(digest.digest()));
     }
 
-    /** Takes a file out of the backup again. */
+    /** Deletes a file from the backup. */
     public void remove(String name) throws IOException {
         Files.delete(directory.resolve(name));
         checksums.remove(name);
     }
 
-    /** Makes the backup complete and durable. */
+    /** Writes the manifest and the checksums, which makes the backup complete and durable. */
     public Manifest finish(List<SavedQueue> queues) throws IOException {
         Manifest manifest =
                 new Manifest(FORMAT, UUID.randomUUID().toString(), Instant.now().toString(), queues);
@@ -138,7 +142,7 @@ public final class BackupDirectory {
     }
 
     private void fsync(Path directory) throws IOException {
-        // Windows cannot open a folder.
+        // Windows cannot open a directory.
         if (isPosix()) {
             try (FileChannel channel = FileChannel.open(directory)) {
                 channel.force(true);
@@ -147,8 +151,8 @@ public final class BackupDirectory {
     }
 
     /**
-     * Only the owner may read the files, because they have messages, hashes of passwords and the URIs of shovels. On
-     * Windows they inherit the rights of the folder.
+     * Creates a file that only its owner can read, because backups contain messages, password hashes and shovel URIs.
+     * On Windows, the file inherits the directory's permissions.
      */
     private FileChannel newFile(String name) throws IOException {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -164,7 +168,7 @@ public final class BackupDirectory {
         return directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Checks every file. The command fails unless the backup is whole. */
+    /** Verifies the checksum of every file, and fails unless the backup is complete and intact. */
     public Manifest verify() throws IOException {
         if (!Files.exists(directory.resolve(CHECKSUM_FILE))) {
             throw invalidBackup("it has no " + CHECKSUM_FILE + ", so it was not finished");
@@ -216,7 +220,7 @@ public final class BackupDirectory {
     /**
      * Reads the messages of a queue, one page at a time.
      *
-     * @param pageHandler gets the number of a page's first message, from 1, and the page; false ends the reading
+     * @param pageHandler receives the 1-based number of a page's first message, and the page; returns false to stop
      */
     void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> pageHandler) throws IOException {
         try (JsonParser parser = ControlClient.JSON.parser(Files.newInputStream(directory.resolve(queue.file())))) {

@@ -17,8 +17,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Puts a backup into a cluster. A global parameter holds the id under which the queues count its messages, so the next run
- * resumes where this one ended.
+ * Restores a backup into a cluster. A global parameter stores the restore id under which the queues count their
+ * messages, so that an interrupted restore can be resumed.
  */
 public final class BackupRestorer {
     /** A plain import would skip server-named queues. */
@@ -40,9 +40,9 @@ public final class BackupRestorer {
 
     public void run() throws IOException {
         JsonNode previousRun = loadPreviousRun();
-        // Every parser of JSON keeps 53 bits.
+        // Limit the id to 53 bits, which every JSON parser preserves.
         long id = previousRun.path("id").asLong(new SecureRandom().nextLong(1L << 53));
-        // Release 0.3.0 noted how many queues it had finished, and no id.
+        // Release 0.3.0 stored the number of finished queues instead of an id.
         int finishedQueues = previousRun.path("queues").asInt(0);
         JsonNode definitions = directory.read(BackupDirectory.DEFINITIONS);
         Set<List<String>> temporary = temporaryQueues(definitions);
@@ -63,7 +63,8 @@ public final class BackupRestorer {
                 invocation.printInfo(queue.report());
             }
         }
-        // A restart may have taken a queue that is not durable. A temporary one may end once it has had its messages.
+        // Check again, because a restart may have lost a non-durable queue. A temporary queue may disappear once it was
+        // restored.
         for (QueueRestorer queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
                 restoreQueue(queue, definitions);
@@ -81,7 +82,10 @@ public final class BackupRestorer {
         invocation.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
 
-    /** Declares the queue again if it is gone. One with a TTL may expire while those before it are filled. */
+    /**
+     * Restores a queue, and redeclares it if it is missing. A queue with a TTL may expire while earlier ones are
+     * restored.
+     */
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
         queue.sendMissingMessages(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
@@ -107,7 +111,7 @@ public final class BackupRestorer {
         return List.of(object.path("vhost").asString(""), object.path(field).asString(""));
     }
 
-    /** The definitions without bridges, and without the other queues and their bindings. */
+    /** Returns the definitions without bridges, and without the other queues and their bindings. */
     private static JsonNode withOnlyQueue(SavedQueue queue, JsonNode definitions) {
         ObjectNode filtered = withoutBridges(definitions);
         Map.of("queues", "name", "bindings", "destination")
@@ -179,7 +183,10 @@ public final class BackupRestorer {
                         Map.of("value", progress)));
     }
 
-    /** Shovels and federation come last. They would put new messages between the restored ones. */
+    /**
+     * Removes shovels and federation, which are imported last so that they cannot interleave new messages with restored
+     * ones.
+     */
     private static ObjectNode withoutBridges(JsonNode definitions) {
         ObjectNode filtered = ValueFormatter.NODE_FACTORY.objectNode().setAll((ObjectNode) definitions);
         filtered.putArray("parameters")

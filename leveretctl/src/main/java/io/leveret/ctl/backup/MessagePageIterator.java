@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The messages of one queue in a running cluster, page by page. A queue that does not exist has none. */
+/** Iterates page by page over the messages of a queue in a running cluster. A missing queue yields no pages. */
 public final class MessagePageIterator implements Iterator<JsonNode> {
     private final QueueBackupClient queue;
     private final String advice;
@@ -37,7 +37,9 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return !page.isEmpty();
     }
 
-    /** Adds the other parts to the large message of this answer. False if it has left the queue meanwhile. */
+    /**
+     * Fetches and appends the remaining parts of the response's large message. Returns false if it has left the queue.
+     */
     private boolean fetchRemainingParts(JsonNode response) {
         ObjectNode message = (ObjectNode) response.path("messages").path(0);
         long size = message.remove("part").path("size").asLong(0);
@@ -53,12 +55,12 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return true;
     }
 
-    /** A large message is alone on its page, so the next page begins after its id. */
+    /** A large message is alone on its page, so the next page's cursor is its id. */
     private static JsonNode idOf(JsonNode response) {
         return response.path("next").path("after");
     }
 
-    /** The number of bytes in pieces of Base64. */
+    /** Returns the decoded size of the Base64 chunks, in bytes. */
     static long decodedSize(Iterable<JsonNode> chunks) {
         long bytes = 0;
         for (JsonNode chunk : chunks) {
@@ -93,12 +95,12 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return result;
     }
 
-    /** Whether the pages have ended because the queue was deleted. */
+    /** Whether iteration ended because the queue was deleted. */
     public boolean isQueueDeleted() {
         return isQueueDeleted;
     }
 
-    /** How many messages were read. */
+    /** Returns the number of messages read so far. */
     public long count() {
         return count;
     }

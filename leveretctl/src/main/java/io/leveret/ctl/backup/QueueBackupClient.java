@@ -7,9 +7,9 @@ import io.leveret.model.PercentEncoding;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
-/** One queue of a running cluster, as backup and restore ask it. All their requests may be repeated. */
+/** Sends backup and restore requests for one queue of a running cluster. All requests are idempotent. */
 final class QueueBackupClient {
-    /** The queue does not exist. */
+    /** HTTP status for a queue that does not exist. */
     static final int GONE = 410;
 
     private static final int UNAVAILABLE = 503;
@@ -28,7 +28,11 @@ final class QueueBackupClient {
         this.name = name;
     }
 
-    /** Waits for a queue without a leader, and for the end of an alarm. @param action the end of the path */
+    /**
+     * Sends a request, and retries while the queue has no leader or an alarm is active.
+     *
+     * @param action the last segment of the path
+     */
     NodeResponse send(String action, Object body) {
         return Await.retry(
                 Await.timeoutSeconds(invocation, RETRY_TIMEOUT_SECONDS),
@@ -38,7 +42,7 @@ final class QueueBackupClient {
                 response -> response.status() != UNAVAILABLE && response.status() != GATEWAY_TIMEOUT);
     }
 
-    /** What is wrong with an answer that has this member when all is well; empty if nothing is. */
+    /** Returns an error message if the response failed or lacks the given field, or else an empty string. */
     static String errorOf(NodeResponse response, String field) {
         if (!response.isOk()) {
             return response.isMissing()
@@ -49,7 +53,7 @@ final class QueueBackupClient {
         return value.isMissingNode() ? "truncated response from the node" : "";
     }
 
-    /** Shows that a long queue makes progress. */
+    /** Prints progress periodically for a long queue. */
     void reportProgress(long messages) {
         if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
             lastProgressNanos = System.nanoTime();

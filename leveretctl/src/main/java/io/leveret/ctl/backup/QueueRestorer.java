@@ -11,13 +11,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Restores the messages of one queue. The queue itself counts how many messages of this restore it has taken, and skips
- * those that come again. So the filler keeps nothing between two runs.
+ * Restores the messages of one queue. The queue itself counts the messages that it has accepted from this restore, and
+ * skips duplicates, so the CLI keeps no state between runs.
  */
 final class QueueRestorer {
-    /** Pieces have 1 MiB, and a request may have 64 MiB. */
+    /** A chunk is 1 MiB, and a request is limited to 64 MiB. */
     private static final int MAX_CHUNKS_PER_REQUEST = 16;
-    /** A pass ends early when a new leader lacks the last page, or the first parts of a large message. */
+    /**
+     * Limits passes without progress. A pass ends early if a new leader lacks the last page, or the first parts of a
+     * large message.
+     */
     private static final int MAX_IDLE_PASSES = 3;
 
     private final QueueBackupClient queue;
@@ -29,7 +32,7 @@ final class QueueRestorer {
     private String error = "";
     private boolean isMissing;
 
-    /** @param isTemporary whether the queue is deleted by a rule of its own */
+    /** @param isTemporary whether the queue is auto-delete or has an expiry */
     QueueRestorer(Invocation invocation, SavedQueue savedQueue, long restoreId, boolean isTemporary) {
         this.isTemporary = isTemporary;
         this.queue = new QueueBackupClient(invocation, savedQueue.vhost(), savedQueue.name());
@@ -37,7 +40,7 @@ final class QueueRestorer {
         this.restoreId = restoreId;
     }
 
-    /** Why a first run must not fill this queue; empty if it may. */
+    /** Returns the reason why a first run must not restore this queue, or an empty string if it may. */
     String checkPreconditions() {
         if (send(1, List.of())) {
             return queueLength > 0 ? "it already has messages, and must be absent or empty" : "";
@@ -45,7 +48,7 @@ final class QueueRestorer {
         return isMissing ? "" : error;
     }
 
-    /** Sends what the queue lacks. A refusal ends this, and is in the report. */
+    /** Sends the messages that the queue lacks. An error stops the transfer, and appears in {@link #report}. */
     void sendMissingMessages(BackupDirectory directory) throws IOException {
         send(1, List.of());
         for (int idlePasses = 0;
@@ -68,7 +71,7 @@ final class QueueRestorer {
         return isTemporary;
     }
 
-    /** Whether the queue's own rule would not let it keep the messages anyway. */
+    /** Whether the queue has expired or been auto-deleted, so that it would not have kept the messages anyway. */
     boolean isAutoDeleted() {
         return isMissing && isTemporary;
     }
@@ -77,7 +80,7 @@ final class QueueRestorer {
         return isAutoDeleted() || (error.isEmpty() && restoredCount == savedQueue.messages());
     }
 
-    /** @return whether the queue has all messages up to the end of this page */
+    /** Sends a page if necessary, and returns whether the queue now has all messages up to its end. */
     private boolean sendPage(long first, JsonNode page) {
         long last = first + page.size() - 1;
         if (restoredCount < last) {
@@ -118,7 +121,7 @@ final class QueueRestorer {
         return error.isEmpty() ? "the queue's message count differs from the backup's" : error;
     }
 
-    /** One line for people. */
+    /** Returns a human-readable summary line. */
     String report() {
         if (isAutoDeleted()) {
             return "Left out " + queue + ": it expired or was auto-deleted each time before it was filled";

@@ -1,4 +1,4 @@
-/** The files of a backup, and the transfer of messages between them and a cluster. */
+/** Backup files, and the transfer of messages between them and a cluster. */
 @NullMarked
 package io.leveret.ctl.backup;
 

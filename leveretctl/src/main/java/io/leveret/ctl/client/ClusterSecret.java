@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The secret that signs requests. It comes from the command line, or from the same variables as for the nodes. */
+/** Resolves the secret that signs requests, from the command line or from the same variables that the nodes use. */
 public record ClusterSecret(Map<String, String> environment, Map<String, String> options) {
     private static final String COOKIE_OPTION = "erlang-cookie";
 
@@ -28,7 +28,7 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
         }
     }
 
-    /** Where the secret comes from, in words. */
+    /** Describes where the secret comes from. */
     public String describeSource() {
         if (options.containsKey(COOKIE_OPTION)) {
             return "the option --" + COOKIE_OPTION;

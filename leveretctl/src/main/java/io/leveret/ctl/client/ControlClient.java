@@ -21,7 +21,7 @@ import tools.jackson.databind.node.MissingNode;
 /** Sends requests to the control API of one node. The cluster's secret signs every request and is never sent. */
 public final class ControlClient {
     public static final Json JSON = new Json();
-    /** The reason that a node answers with when its process runs, but its broker is stopped. */
+    /** The error reason that a node returns if its process is running but its broker is stopped. */
     private static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
     private final NodeAddress address;
@@ -32,8 +32,8 @@ public final class ControlClient {
     private @Nullable SignedClient signedClient;
 
     /**
-     * @param secretSupplier asked only for a request, because some commands need no node
-     * @param timeoutMillis how long to wait for an answer; 0 means without a limit
+     * @param secretSupplier evaluated on the first request, because some commands need no node
+     * @param timeoutMillis the response timeout; 0 means no limit
      */
     public ControlClient(
             NodeAddress address,
@@ -52,7 +52,7 @@ public final class ControlClient {
         return new ControlClient(address, secretSupplier, isTlsRequired, 0, namesToEscape);
     }
 
-    /** A client for another node of the cluster. */
+    /** Returns a client for another node of the cluster. */
     public ControlClient forNode(NodeAddress otherAddress) {
         return new ControlClient(otherAddress, secretSupplier, isTlsRequired, timeoutMillis, namesToEscape);
     }
@@ -61,7 +61,7 @@ public final class ControlClient {
         return namesToEscape;
     }
 
-    /** The node's answer, with its version of the control API, and the path of the request. */
+    /** A node's response, with the node's control API version and the request path. */
     public record NodeResponse(int status, JsonNode body, int version, String path) {
         public boolean isOk() {
             return status < 300;
@@ -71,7 +71,10 @@ public final class ControlClient {
             return status == 404;
         }
 
-        /** The body of a successful answer. A 404 makes the command fail in the given way, any other error as usual. */
+        /**
+         * Returns the body of a successful response. Throws the given exception on 404, and the standard one on other
+         * errors.
+         */
         public JsonNode bodyOrThrow(CtlException ifMissing) {
             if (isMissing()) {
                 throw ifMissing;
@@ -79,7 +82,7 @@ public final class ControlClient {
             return requireOk(this).body();
         }
 
-        /** For a deletion, which has nothing to do if its object is gone. */
+        /** Accepts success or 404, since deleting an object that does not exist is not an error. */
         public void requireOkOrMissing() {
             if (!isMissing()) {
                 requireOk(this);
@@ -99,7 +102,7 @@ public final class ControlClient {
         }
     }
 
-    /** The full name of the node. */
+    /** Returns the node's full name. */
     public String node() {
         return address.node();
     }
@@ -108,12 +111,12 @@ public final class ControlClient {
         return address;
     }
 
-    /** The state of the node's process, such as {@code starting}. */
+    /** Fetches the state of the node's process, such as {@code starting}. */
     public String state() {
         return request("GET", "/node/process", null).body().path("state").asString("");
     }
 
-    /** Whether the broker runs; false, too, if the node does not answer. */
+    /** Whether the broker is running. Returns false if the node is unreachable. */
     public boolean isRunning() {
         try {
             return state().equals("running");
@@ -122,7 +125,7 @@ public final class ControlClient {
         }
     }
 
-    /** Returns the body of a successful answer. Any other answer makes the command fail. */
+    /** Sends a GET request and returns the body. Throws if the response is not successful. */
     public JsonNode get(String path) {
         return requireOk(request("GET", path, null)).body();
     }
@@ -156,7 +159,7 @@ public final class ControlClient {
         return response;
     }
 
-    /** Returns a successful answer. Any other answer makes the command fail. */
+    /** Returns the response if it is successful, and throws otherwise. */
     public static NodeResponse requireOk(NodeResponse response) {
         if (response.isOk()) {
             return response;

@@ -1,10 +1,10 @@
 package io.leveret.ctl.client;
 
-/** A command has failed. The message goes to standard error, and the process exits with the status. */
+/** Thrown when a command fails. The message is printed to standard error, and the process exits with the status. */
 public final class CtlException extends RuntimeException {
-    /** Wrong use of the command (EX_USAGE). */
+    /** Incorrect usage of the command (EX_USAGE). */
     public static final int USAGE = 64;
-    /** An argument is invalid, or its object does not exist (EX_DATAERR). */
+    /** An argument is invalid, or names an object that does not exist (EX_DATAERR). */
     public static final int DATA_ERROR = 65;
     /** There is no such user (EX_NOUSER). */
     public static final int NO_USER = 67;
@@ -22,7 +22,7 @@ public final class CtlException extends RuntimeException {
         this.status = status;
     }
 
-    /** The usual form: the line "Error:", followed by the message. */
+    /** Creates an exception in the standard format: the line "Error:", followed by the message. */
     public static CtlException error(int status, String message) {
         return new CtlException(status, "Error:\n" + message);
     }

@@ -24,8 +24,9 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and writes JSON with the methods of Jackson's mapper. To build that mapper takes longer than most commands, so only
- * records use it. {@link JsonNode#toString} builds one, too: {@link #writeValueAsString} does not.
+ * Reads and writes JSON with the same method names as Jackson's mapper. Building that mapper takes longer than most
+ * commands, so it is used only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also
+ * builds one.
  */
 public final class Json {
     private final JsonFactory factory = new JsonFactory();
@@ -40,12 +41,12 @@ public final class Json {
         }
     }
 
-    /** For a sequence of values. Closing it closes the stream. */
+    /** Returns a parser for a sequence of values. Closing the parser closes the stream. */
     public JsonParser parser(InputStream in) {
         return factory.createParser(ObjectReadContext.empty(), in);
     }
 
-    /** The value that begins at the current token. The parser limits the depth. */
+    /** Reads the value that starts at the current token. The parser limits the nesting depth. */
     public static JsonNode read(JsonParser in) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (in.currentToken()) {
@@ -83,7 +84,7 @@ public final class Json {
         return bytes.toByteArray();
     }
 
-    /** Leaves the stream open. */
+    /** Writes the value, and leaves the stream open. */
     public void writeValue(OutputStream bytes, @Nullable Object value) {
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), bytes)) {
             out.configure(StreamWriteFeature.AUTO_CLOSE_TARGET, false);

@@ -7,11 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The names with a line feed or tab that a command has met, in its arguments or in a response. In a finished sentence, only this
- * tells their characters from the layout. Any thread. Bound: the names in the responses.
+ * Collects the object names in a command's arguments and responses that contain a line feed or tab. Once a message is
+ * formatted, this is the only way to distinguish those characters from its own layout. Thread-safe. Bound: the names in
+ * the responses.
  */
 public final class NamesToEscape {
-    /** Other fields, such as a reason or a log entry, may have several lines by design. */
+    /**
+     * The JSON fields that hold names. Others, such as a reason or a log entry, may legitimately span several lines.
+     */
     private static final Set<String> NAME_FIELDS = Set.of(
             "name", "vhost", "virtual_host", "queue", "queues", "exchange", "user", "policy", "upstream", "staying");
 

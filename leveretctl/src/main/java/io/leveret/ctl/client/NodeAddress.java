@@ -8,14 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address of a node's control API. It comes from the first of
- * these that is known:
+ * The address of a node's control API. It is resolved from the first of these that applies:
  *
  * <ol>
- *   <li>{@code LEVERET_CONTROL}, as host:port
- *   <li>the node's entry in {@code LEVERET_INITIAL_MEMBERS}, which is set in the container of a node
- *   <li>beside a node ({@code LEVERET_NODE_NAME}): the usual port, at its cluster interface or at the host of another node
- *   <li>the rule of {@code bin/leveret} that node {@code <letters>N@host} listens on port 15680+N of its host
+ * <li>{@code LEVERET_CONTROL}, as host:port
+ * <li>the node's entry in {@code LEVERET_INITIAL_MEMBERS}, which is set in a node's container
+ * <li>on a node's host ({@code LEVERET_NODE_NAME} is set): the default port, on the local cluster interface or on the
+ *     other node's host
+ * <li>the convention of {@code bin/leveret} that node {@code <letters>N@host} listens on port 15680+N of its host
  * </ol>
  *
  * @param node the full name
@@ -59,7 +59,7 @@ public record NodeAddress(String node, String host, int port) {
         return new NodeAddress(node, host, localNode.isEmpty() ? conventionalPort(node) : DEFAULT_PORT);
     }
 
-    /** As host:port in a URL. */
+    /** Returns host:port for use in a URL. */
     String authority() {
         boolean isBareIpv6 = host.contains(":") && !host.startsWith("[");
         return (isBareIpv6 ? "[" + host + "]" : host) + ":" + port;

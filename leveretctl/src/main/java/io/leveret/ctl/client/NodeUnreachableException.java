@@ -1,6 +1,6 @@
 package io.leveret.ctl.client;
 
-/** The node does not answer, or does not accept the secret. */
+/** Thrown when the node does not respond, or rejects the secret. */
 public final class NodeUnreachableException extends RuntimeException {
     NodeUnreachableException(NodeAddress address, String cause) {
         super(buildMessage(address, cause), null, false, false);

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Names the object behind an HTTP 404, whose reason is often only RabbitMQ's "Not Found". Pure. */
+/** Describes the missing object of an HTTP 404, whose reason is often just RabbitMQ's "Not Found". Deterministic. */
 final class NotFoundMessages {
-    /** By the first segment of the path. The vhost and the name follow it. */
+    /** Vhost-scoped object kinds, keyed by the first path segment. The vhost and name follow that segment. */
     private static final Map<String, String> VHOST_SCOPED_KINDS = Map.of(
             "queues", "queue", "exchanges", "exchange", "policies", "policy", "operator-policies", "operator policy");
-    /** By the first segment of the path. The name follows it. */
+    /** Cluster-wide object kinds, keyed by the first path segment. The name follows that segment. */
     private static final Map<String, String> GLOBAL_KINDS =
             Map.of("vhosts", "vhost", "users", "user", "nodes", "node", "connections", "connection");
 
     private NotFoundMessages() {}
 
-    /** @param path of the request, encoded, after {@code /control} */
+    /** @param path the encoded request path, without the {@code /control} prefix */
     static String describe(String path, String reason) {
         List<String> segments = Stream.of(path.replaceFirst("\\?.*", "").split("/"))
                 .skip(1)

@@ -9,7 +9,10 @@ import java.net.HttpURLConnection;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
-/** Carries the CLI's requests. {@code HttpTransport} would take longer to start than most commands run. */
+/**
+ * Sends the CLI's requests with {@code HttpURLConnection}, because {@code HttpTransport} takes longer to start than
+ * most commands take to run.
+ */
 final class UrlTransport {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 

@@ -1,6 +1,6 @@
 package io.leveret.ctl.client;
 
-/** The command line is wrong. The message is followed by the given arguments and the usage of the command. */
+/** Thrown for an invalid command line. The arguments and the command's usage are printed after the message. */
 public final class UsageException extends RuntimeException {
     private final int status;
 

@@ -1,4 +1,4 @@
-/** Finds a node and calls its control API. A failure carries the exit code of the command. */
+/** Locates a node and calls its control API. Exceptions carry the command's exit code. */
 @NullMarked
 package io.leveret.ctl.client;
 

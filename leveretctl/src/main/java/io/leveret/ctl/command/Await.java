@@ -6,30 +6,29 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for a condition, which it checks several times a second. */
+/** Waits for a condition by polling it several times per second. */
 public final class Await {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private Await() {}
 
-    /** The option {@code --timeout} in seconds. */
+    /** Returns the {@code --timeout} option in seconds, or the default if it is absent. */
     public static int timeoutSeconds(Invocation invocation, int defaultSeconds) {
         return invocation.has("timeout")
                 ? Integer.parseInt(invocation.options().getOrDefault("timeout", "0"))
                 : defaultSeconds;
     }
 
-    /** Lets this time pass. */
     public static void sleepSeconds(int seconds) {
         until(seconds, () -> false);
     }
 
-    /** @return whether the condition became true in time */
+    /** Returns whether the condition became true before the timeout. */
     public static boolean until(int timeoutSeconds, BooleanSupplier condition) {
         return retry(timeoutSeconds, condition::getAsBoolean, isMet -> isMet);
     }
 
-    /** Repeats an attempt until its result is final, or the time is over. @return the last result */
+    /** Retries until the result is final or the timeout expires, and returns the last result. */
     public static <T> T retry(int timeoutSeconds, Supplier<T> attempt, Predicate<T> isFinal) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         T result = attempt.get();

@@ -44,7 +44,7 @@ public final class CommandLineParser {
             Option.withValue(
                     "--erlang-cookie", "<cookie>", "The cookie of the cluster, in place of the configured secret"));
 
-    /** The general options of rabbitmqctl that describe its installation. Help does not list them. */
+    /** rabbitmqctl's general options that describe its installation. They are accepted, but not listed in the help. */
     private static final List<Option> UNLISTED_OPTIONS = List.of(
             Option.ignored("--rabbitmq-home", "<directory>"),
             Option.ignored("--data-dir", "<directory>"),
@@ -57,17 +57,17 @@ public final class CommandLineParser {
             Option.ignored("--print-stacktrace", ""));
 
     static {
-        // All values are texts. Picocli would load converters for many types, and look for Groovy, at each start.
+        // All values are strings. Stop picocli from loading type converters and probing for Groovy on every start.
         System.setProperty("picocli.converters.excludes", ".*");
         System.setProperty("picocli.disable.closures", "true");
     }
 
     private CommandLineParser() {}
 
-    /** The parts of a command line; options by long name. */
+    /** The positional arguments and the options of a command line. Options are keyed by long name. */
     public record ParsedCommandLine(List<String> positionals, Map<String, String> options) {}
 
-    /** Finds the name of the command. Options that are not known yet are ignored. */
+    /** Returns the name of the command. Unrecognised options are ignored at this stage. */
     public static String findVerbName(String[] arguments) {
         List<String> positionals = parseWith(
                         Stream.concat(GENERAL_OPTIONS.stream(), UNLISTED_OPTIONS.stream())
@@ -80,7 +80,7 @@ public final class CommandLineParser {
 
     /** Parses the command line of a known command. */
     public static ParsedCommandLine parse(Verb verb, String[] arguments) {
-        // An unsupported command says why it fails, whatever its options are.
+        // An unsupported command must explain why it fails, regardless of its options.
         ParsedCommandLine parsed = parseWith(acceptedOptions(verb), verb.group() == Group.UNSUPPORTED, arguments);
         int count = parsed.positionals().size() - 1;
         checkNumber(parsed.options(), "priority");
@@ -99,7 +99,7 @@ public final class CommandLineParser {
         return new ParsedCommandLine(parsed.positionals().subList(1, count + 1), parsed.options());
     }
 
-    /** The options that the help of a verb lists; only the general ones for null. */
+    /** Returns the options listed in a verb's help, or only the general options if the verb is null. */
     public static List<Option> listedOptions(@Nullable Verb verb) {
         return verb == null
                 ? GENERAL_OPTIONS
@@ -107,12 +107,12 @@ public final class CommandLineParser {
                         .toList();
     }
 
-    /** The general options that a verb does not replace. */
+    /** Returns the general options that the verb does not override. */
     static List<Option> generalOptions(Verb verb) {
         return notOverridden(GENERAL_OPTIONS, verb);
     }
 
-    /** All options that a verb accepts. */
+    /** Returns all options that the verb accepts, including unlisted ones. */
     public static List<Option> acceptedOptions(Verb verb) {
         return Stream.concat(listedOptions(verb).stream(), notOverridden(UNLISTED_OPTIONS, verb).stream())
                 .toList();

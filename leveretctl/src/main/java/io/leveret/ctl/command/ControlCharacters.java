@@ -5,22 +5,25 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Any client can put control characters into a name. They are printed as octal escapes, such as {@code \033}. Pure. */
+/**
+ * Escapes control characters, which any client can put into a name, as octal sequences such as {@code \033}.
+ * Deterministic.
+ */
 public final class ControlCharacters {
     private static final Pattern CONTROL_CHARS = Pattern.compile("\\p{Cc}");
     private static final Pattern NON_LAYOUT_CONTROL_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
 
     private ControlCharacters() {}
 
-    /** For a value that must stay within its column and row. */
+    /** Escapes all control characters, so that the value stays within its table cell. */
     public static String escapeCell(String text) {
         return CONTROL_CHARS.matcher(text).replaceAll(match -> escape("\\%03o", match.group()));
     }
 
     /**
-     * For any lines that go to a terminal. Their own line feeds and tabs stay.
+     * Escapes text for a terminal. Line feeds and tabs are preserved, except inside the given names.
      *
-     * @param names those with a line feed or tab that the text may quote
+     * @param names object names that contain a line feed or tab, and may occur in the text
      */
     public static String escapeOutput(String text, Collection<String> names) {
         String escaped = text;
@@ -29,7 +32,7 @@ public final class ControlCharacters {
                 .toList()) {
             escaped = escaped.replace(name, escapeCell(name));
         }
-        // JSON may have the characters from DEL on as they are, so these get an escape that it understands.
+        // JSON may contain DEL and above unescaped, so use an escape for them that is also valid in JSON.
         return NON_LAYOUT_CONTROL_CHARS
                 .matcher(escaped)
                 .replaceAll(match -> escape(match.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", match.group()));

@@ -1,6 +1,6 @@
 package io.leveret.ctl.command;
 
-/** The headings in the list of commands, in their order. */
+/** The sections of the command list in the help, in display order. */
 public enum Group {
     HELP("Help"),
     NODES("Nodes"),

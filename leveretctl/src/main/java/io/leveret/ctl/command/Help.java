@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The help texts. */
+/** Formats the CLI's help output. */
 public final class Help {
     private static final int NAME_WIDTH = 29;
     private static final int MAX_OPTION_WIDTH = 40;
@@ -13,7 +13,7 @@ public final class Help {
 
     private Help() {}
 
-    /** The usage of the program and the list of commands. */
+    /** Returns the program's usage and the list of commands. */
     public static String overview(String program, List<Verb> verbs) {
         return "\nUsage\n\n" + program
                 + " [--node <node>] [--timeout <timeout>] [--longnames] [--quiet] <command> [<command options>]\n\n"
@@ -21,7 +21,7 @@ public final class Help {
                 + " help <command>' to learn more about a specific command\n";
     }
 
-    /** All commands, by group. */
+    /** Lists all commands by group. */
     public static String commands(List<Verb> verbs) {
         StringBuilder text = new StringBuilder();
         Group group = null;
@@ -35,7 +35,7 @@ public final class Help {
         return text.toString();
     }
 
-    /** The help for one command. */
+    /** Returns the help for a single command. */
     public static String of(Verb verb, String program) {
         String columns = verb.arguments().columns().stream()
                 .sorted()

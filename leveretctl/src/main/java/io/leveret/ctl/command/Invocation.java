@@ -13,13 +13,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A command with its arguments and options.
+ * A parsed invocation of a command, with its arguments, options, client and output streams.
  *
- * @param program the name under which the program was called
+ * @param program the name under which the program was invoked
  * @param arguments the positional arguments
- * @param options the options by long name, without dashes; a switch has an empty value
- * @param environment with the variables that come from the settings of RabbitMQ
- * @param rawEnvironment without them
+ * @param options the options by long name, without dashes; a flag has an empty value
+ * @param environment the environment, including the variables derived from RabbitMQ's settings
+ * @param rawEnvironment the environment without the derived variables
  */
 public record Invocation(
         String program,
@@ -48,7 +48,7 @@ public record Invocation(
         return options.get(name);
     }
 
-    /** The value of an option that takes a number from 1 on. */
+    /** Returns the value of an option that must be a positive integer. */
     public int positiveIntOption(String option, int defaultValue) {
         String digits = options.get(option);
         if (digits != null && !digits.matches("[1-9][0-9]{0,8}")) {
@@ -57,7 +57,7 @@ public record Invocation(
         return digits == null ? defaultValue : Integer.parseInt(digits);
     }
 
-    /** The value of an option for which 0, the default, and a negative number mean none. */
+    /** Returns the value of a count option, or 0 if it is absent, zero or negative. */
     public int countOption(String option) {
         return options.getOrDefault(option, "0").matches("0+|-[0-9]+") ? 0 : positiveIntOption(option, 0);
     }
@@ -70,14 +70,14 @@ public record Invocation(
         return client.node();
     }
 
-    /** The address of a node that an argument names. */
+    /** Resolves the address of another node that is named in an argument. */
     public NodeAddress addressOf(String nodeName) {
         Map<String, String> lookupEnvironment = new HashMap<>(environment);
         lookupEnvironment.remove("LEVERET_CONTROL");
         return NodeAddress.of(nodeName, lookupEnvironment);
     }
 
-    /** Whether the output is a table for people. Other formats contain only data. */
+    /** Whether the output is a human-readable table. The other formats contain only data. */
     boolean isHumanReadable() {
         String formatter = formatter();
         return formatter.equals("table") || formatter.equals("pretty_table");
@@ -91,12 +91,12 @@ public record Invocation(
         return formatter().equals("json") || formatter().equals("json_stream");
     }
 
-    /** Whether informational messages are wanted. */
+    /** Whether informational messages are printed. */
     public boolean isVerbose() {
         return !has("quiet") && !has("silent") && isHumanReadable();
     }
 
-    /** Prints an informational message, unless the options or the format forbid it. */
+    /** Prints an informational message, unless the options or the output format suppress it. */
     public void printInfo(String message) {
         if (isVerbose()) {
             print(message);
@@ -110,13 +110,13 @@ public record Invocation(
         }
     }
 
-    /** Prints to standard error, which scripts do not parse. */
+    /** Prints a warning to standard error, so that it does not affect scripts. */
     public void warn(String message) {
         err.println(ControlCharacters.escapeOutput(
                 "Warning: " + message, client.namesToEscape().all()));
     }
 
-    /** Prints the sentence, or the object when the format is JSON. */
+    /** Prints the message, or the object if the format is JSON. */
     public void printResult(String message, JsonNode object) {
         print(isJson() ? ControlClient.JSON.writeValueAsString(object) : message);
     }
@@ -131,17 +131,17 @@ public record Invocation(
         out.println(ControlCharacters.escapeOutput(line, client.namesToEscape().all()));
     }
 
-    /** Prints a row whose cells are escaped or quoted. */
+    /** Prints a row whose cells are already escaped or quoted. */
     void printRow(String row) {
         out.println(ControlCharacters.escapeOutput(row, List.of()));
     }
 
-    /** Prints the sentence; in JSON as the member {@code message}. */
+    /** Prints the message, which in JSON becomes the field {@code message}. */
     public void printResult(String message) {
         printResult(message, ValueFormatter.NODE_FACTORY.objectNode().put("message", message));
     }
 
-    /** The failure of a health check: the text, or in JSON the findings. */
+    /** Creates the exception for a failed health check, with the text or, in JSON, the findings as its message. */
     public CtlException checkFailure(String text, ObjectNode findings) {
         return new CtlException(
                 CtlException.UNAVAILABLE,

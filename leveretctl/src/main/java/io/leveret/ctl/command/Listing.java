@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Prints rows with named columns in the requested format. There are two kinds, which differ only when they are empty: a
- * stream then prints nothing, and a list prints an empty line.
+ * Prints rows with named columns in the requested format. Streams and lists differ only when empty: a stream prints
+ * nothing, and a list prints an empty line.
  */
 public final class Listing {
     public static final Set<String> FORMATTERS = Set.of("table", "json", "json_stream", "csv", "pretty_table");
@@ -29,10 +29,7 @@ public final class Listing {
         this.columns = columns;
     }
 
-    /**
-     * Reads the requested columns, which may be separate arguments or have commas between them. Refuses unknown
-     * columns.
-     */
+    /** Parses the requested columns, given as separate arguments or comma-separated. Rejects unknown columns. */
     public static List<String> requestedColumns(
             Invocation invocation, List<String> defaultColumns, Set<String> knownColumns) {
         List<String> requested = invocation.arguments().stream()
@@ -51,12 +48,12 @@ public final class Listing {
         return requested.isEmpty() ? defaultColumns : requested;
     }
 
-    /** Adds a row. The values are given by column. */
+    /** Adds a row whose values are keyed by column name. */
     public void add(Map<String, JsonNode> values) {
         rows.add(columns.stream().map(values::get).toList());
     }
 
-    /** Adds a row for each object, whose fields are named like the columns. */
+    /** Adds a row for each object, using the fields named after the columns. */
     public Listing addAll(Iterable<JsonNode> objects) {
         objects.forEach(object -> rows.add(columns.stream().map(object::path).toList()));
         return this;
@@ -70,7 +67,6 @@ public final class Listing {
         print(true);
     }
 
-    /** Prints a list without a header. */
     public void printWithoutHeader() {
         includeHeader = false;
         print(true);
@@ -118,7 +114,7 @@ public final class Listing {
                 .collect(Collectors.joining(","))));
     }
 
-    /** A spreadsheet would evaluate such a text, even in quotes. */
+    /** Prefixes text that a spreadsheet would evaluate as a formula, even in quotes. */
     private static String escapeFormula(String text) {
         boolean isFormula = !text.isEmpty() && "=+-@\t\n".indexOf(text.charAt(0)) >= 0 && !text.matches("-[0-9.]*");
         return isFormula ? "'" + text : text;
@@ -151,7 +147,7 @@ public final class Listing {
         return "{" + String.join(",", members) + "}";
     }
 
-    /** A table with the line-drawing characters of terminals. */
+    /** Prints a table with the terminal's line-drawing characters. */
     private void printPretty() {
         if (rows.isEmpty()) {
             return;
@@ -194,7 +190,7 @@ public final class Listing {
         invocation.out().println(horizontalRule(widths, "m", "v", "j"));
     }
 
-    /** The columns that a terminal uses: two for East Asian letters and emoji, and none for combining marks. */
+    /** Returns the display width: two cells for East Asian characters and emoji, and none for combining marks. */
     private static int displayWidth(String text) {
         return text.codePoints()
                 .map(each -> Character.getType(each) == Character.NON_SPACING_MARK ? 0 : isWide(each) ? 2 : 1)

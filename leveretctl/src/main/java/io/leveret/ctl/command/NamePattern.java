@@ -5,12 +5,12 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** A regular expression on the command line, which may match any part of a name. A fault in it ends the command. */
+/** A regular expression from the command line, which may match any part of a name. An invalid one fails the command. */
 public final class NamePattern implements Predicate<String> {
     private final String argument;
     private final Pattern pattern;
 
-    /** @param argument how an error calls it, such as {@code --queues} */
+    /** @param argument the argument's name for error messages, such as {@code --queues} */
     public NamePattern(String argument, String expression) {
         this.argument = argument;
         try {
@@ -20,9 +20,9 @@ public final class NamePattern implements Predicate<String> {
         }
     }
 
-    /** A backup must not leave out a queue because the engine has failed, so that is an error. */
+    /** Treats a regex engine failure as an error, so that a backup never silently skips a queue. */
     @Override
-    @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that it has compiled
+    @SuppressWarnings("IllegalCatch") // some expressions compile, but throw when matched
     public boolean test(String name) {
         try {
             return pattern.matcher(name).find();

@@ -5,40 +5,42 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * An option of a verb. It becomes picocli's {@link OptionSpec} only when its verb is called, because every start
- * declares all verbs.
+ * An option of a verb. It is converted to picocli's {@link OptionSpec} only when the verb is invoked, because all verbs
+ * are declared on every start.
  *
- * @param spellings the long one first
+ * @param spellings the option's names, long form first
  * @param label the placeholder of its value, such as {@code <vhost>}; empty for a flag
  * @param hasEffect false for an option of rabbitmqctl that is accepted with a warning
  */
 public record Option(List<String> spellings, String label, String description, boolean hasEffect) {
-    /** For a verb that is scoped to a vhost. The other verbs accept it with a warning. */
+    /** The option for verbs that are scoped to a vhost. Other verbs accept it with a warning. */
     public static final Option VHOST =
             withValue("--vhost", "<vhost>", "The virtual host to use").withAlias("-p");
 
-    /** An option without a value. */
     public static Option flag(String spelling, String description) {
         return withValue(spelling, "", description);
     }
 
-    /** An option with a value. */
     public static Option withValue(String spelling, String label, String description) {
         return new Option(List.of(spelling), label, description, true);
     }
 
-    /** An option that scripts for RabbitMQ may pass. @param label empty for a flag */
+    /**
+     * Creates an option that has no effect, but that scripts written for RabbitMQ may pass.
+     *
+     * @param label empty for a flag
+     */
     public static Option ignored(String spelling, String label) {
         return new Option(List.of(spelling), label, "No effect; accepted for compatibility with RabbitMQ", false);
     }
 
-    /** The same option with one more spelling. */
+    /** Returns a copy with an additional spelling. */
     public Option withAlias(String spelling) {
         return new Option(
                 Stream.concat(spellings.stream(), Stream.of(spelling)).toList(), label, description, hasEffect);
     }
 
-    /** The long spelling without its dashes. {@link Invocation} knows the option by this name. */
+    /** Returns the long spelling without dashes, which is the option's key in {@link Invocation}. */
     public String name() {
         return spellings.get(0).substring(2);
     }

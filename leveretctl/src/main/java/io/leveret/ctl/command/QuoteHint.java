@@ -1,10 +1,12 @@
 package io.leveret.ctl.command;
 
-/** Word processors and blogs turn quotes into typographic ones, which neither a shell nor JSON knows. Pure. */
+/**
+ * Detects typographic quotes pasted from word processors or blogs, which are invalid in shells and JSON. Deterministic.
+ */
 public final class QuoteHint {
     private QuoteHint() {}
 
-    /** A further line for an error about this text; empty if its quotes are plain. */
+    /** Returns a hint to append to an error message, or an empty string if the text has no typographic quotes. */
     public static String of(String text) {
         return text.matches("(?s).*[\\u2018-\\u201F].*")
                 ? "\nThe command line has typographic quotes: replace them with \" and '"

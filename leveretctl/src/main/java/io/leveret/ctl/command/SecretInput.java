@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Reads a password or a token from standard input. A terminal does not echo it. */
+/** Reads a password or token from standard input, without echoing it on a terminal. */
 public final class SecretInput {
     private static final String PROMPT = "Password or token: ";
 
     private SecretInput() {}
 
-    /** @param err shows the prompt if standard output is no terminal */
+    /** @param err receives the prompt if standard output is not a terminal */
     @SuppressWarnings("SystemConsoleNull") // it is null on Java 17 and 25
     public static String read(PrintStream err) {
         Console console = System.console();
@@ -37,7 +37,7 @@ public final class SecretInput {
         return line;
     }
 
-    /** False if standard input is no terminal. */
+    /** Runs stty, and returns false if standard input is not a terminal. */
     private static boolean stty(String setting) {
         try {
             Process stty = new ProcessBuilder("stty", setting)

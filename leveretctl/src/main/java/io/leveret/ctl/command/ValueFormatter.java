@@ -29,7 +29,10 @@ public final class ValueFormatter {
         return array;
     }
 
-    /** For a table: a missing value is empty, a list is {@code [a, b]}, and an object is {@code [{"k",v}]}. */
+    /**
+     * Formats a value for a table: a missing value is empty, a list is {@code [a, b]}, and an object is {@code
+     * [{"k",v}]}.
+     */
     public static String toPlainText(@Nullable JsonNode value) {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "";
@@ -53,7 +56,7 @@ public final class ValueFormatter {
         return value.isObject() ? formatPairs(value) : ControlClient.JSON.writeValueAsString(value);
     }
 
-    /** For JSON: a missing value is an empty text, and an object of arguments is {@code [["k","longstr","v"]]}. */
+    /** Formats a value as JSON: a missing value is an empty string, and arguments are {@code [["k","longstr","v"]]}. */
     static String toJson(@Nullable JsonNode value) {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "\"\"";
@@ -90,7 +93,7 @@ public final class ValueFormatter {
         return value.isArray() ? "array" : value.isObject() ? "table" : "void";
     }
 
-    /** JSON with sorted keys, as in the definitions of policies. */
+    /** Formats JSON with sorted keys, as used for policy definitions. */
     public static String sortedJson(JsonNode value) {
         if (!value.isObject()) {
             return ControlClient.JSON.writeValueAsString(value);

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declaration of a command. Parsing, help and shell completion all follow from it.
+ * The definition of a command, from which parsing, help and shell completion are derived.
  *
- * @param options besides the general ones of {@link CommandLineParser}
+ * @param options the command's options, in addition to the general ones of {@link CommandLineParser}
  */
 public record Verb(String name, Group group, String summary, Arguments arguments, List<Option> options, Action action) {
     public static final int ANY_NUMBER = Integer.MAX_VALUE;
@@ -21,24 +21,24 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     /**
      * The positional arguments.
      *
-     * @param synopsis as in the usage line; shell completion goes by the names in angle brackets
-     * @param columns those that a listing can show; empty for other verbs
+     * @param synopsis as in the usage line; shell completion uses the names in angle brackets
+     * @param columns the columns that a listing can show; empty for other verbs
      */
     public record Arguments(String synopsis, int min, int max, Collection<String> columns) {}
 
-    /** The code of a command. */
+    /** The implementation of a command. */
     @FunctionalInterface
     public interface Action {
         /** Runs the command and prints its output. Throws an exception if it fails. */
         void run(Invocation invocation);
     }
 
-    /** A command without arguments and options of its own. */
+    /** Creates a command with no arguments and no options of its own. */
     public static Verb of(String name, Group group, String summary, Action action) {
         return new Verb(name, group, summary, new Arguments("", 0, 0, List.of()), List.of(), action);
     }
 
-    /** The verb with this name; null if there is none. */
+    /** Returns the verb with the given name, or null. */
     public static @Nullable Verb find(List<Verb> verbs, String name) {
         return verbs.stream()
                 .filter(verb -> verb.name().equals(name))
@@ -52,12 +52,12 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         return withArguments(synopsis, count, count);
     }
 
-    /** For arguments that are optional or repeated. */
+    /** Declares arguments that may be optional or repeated. */
     public Verb withArguments(String synopsis, int min, int max) {
         return new Verb(name, group, summary, new Arguments(synopsis, min, max, List.of()), options, action);
     }
 
-    /** For a listing whose arguments select some of these columns. */
+    /** Declares a listing whose arguments select from the given columns. */
     public Verb withColumns(Collection<String> columns) {
         return new Verb(name, group, summary, new Arguments("[<column> ...]", 0, ANY_NUMBER, columns), options, action);
     }
@@ -76,7 +76,10 @@ public record Verb(String name, Group group, String summary, Arguments arguments
                 .strip();
     }
 
-    /** Runs the command. In JSON, one that has nothing to say still prints its success, unless it follows a stream. */
+    /**
+     * Runs the command. In JSON mode, prints a success object if there was no other output, except for streaming
+     * commands.
+     */
     public void run(Invocation invocation) {
         if (!invocation.isJson()
                 || options.stream().anyMatch(option -> option.name().equals("duration"))) {
@@ -93,7 +96,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         }
     }
 
-    /** Notes whether anything was written. */
+    /** Records whether anything was written. */
     private static final class TrackingOutputStream extends FilterOutputStream {
         private boolean hasOutput;
 

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The data directory of the local cluster. The file {@code nodes} has the highest number of a node, and {@code removed/N} says that
- * a lower one is free. Each process has a folder of its name. One thread.
+ * The data directory of the local cluster. The file {@code nodes} holds the highest node number, and {@code removed/N}
+ * marks a lower number as free. Each process has a subdirectory named after it. Not thread-safe.
  */
 record ClusterDirectory(Path path) {
     private static final int SECRET_BYTES = 32;
@@ -44,7 +44,7 @@ record ClusterDirectory(Path path) {
                 .toList();
     }
 
-    /** The nodes that hold queues. */
+    /** Returns the nodes that are not witnesses. */
     List<LocalNode> brokers() throws IOException {
         return nodes().stream().filter(node -> !isWitness(node)).toList();
     }
@@ -62,7 +62,7 @@ record ClusterDirectory(Path path) {
         return Files.exists(processDirectory(node.name()).resolve("witness"));
     }
 
-    /** Takes the lowest free number. */
+    /** Adds a node with the lowest free number. */
     LocalNode add(boolean isWitness) throws IOException {
         List<LocalNode> existing = nodes();
         LocalNode node = IntStream.rangeClosed(1, LocalNode.MAX_NUMBER)
@@ -93,7 +93,6 @@ record ClusterDirectory(Path path) {
         return removedDirectory().resolve(Integer.toString(node.number()));
     }
 
-    /** The folder of a process. */
     Path processDirectory(String process) {
         return path.resolve(process);
     }
@@ -102,7 +101,10 @@ record ClusterDirectory(Path path) {
         return processDirectory(process).resolve("node.log");
     }
 
-    /** The file with the cluster's secret. The first call stores the secret of the environment, or a random one. */
+    /**
+     * Returns the cluster secret's file. The first call writes it, with the secret from the environment or a random
+     * one.
+     */
     Path ensureSecretFile(Map<String, String> environment) throws IOException {
         String configuredSecret = environment.getOrDefault("LEVERET_SECRET", "").strip();
         String configuredFile = environment.getOrDefault("LEVERET_SECRET_FILE", "");
@@ -127,7 +129,7 @@ record ClusterDirectory(Path path) {
         return file;
     }
 
-    /** The entries of a folder in the order of their names, or none if it does not exist. */
+    /** Lists a directory sorted by name. Returns an empty list if it does not exist. */
     static List<Path> entries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();

@@ -13,10 +13,10 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
 /**
- * The scripts and jars of a checkout or an unpacked archive. The processes run copies of the jars, so that a later build does not
- * replace their files. One thread.
+ * The scripts and jars of a checkout or an unpacked archive. The processes run copies of the jars, so that a later
+ * build does not replace their files. Not thread-safe.
  *
- * @param lib the folder of the copies
+ * @param lib the directory that holds the copies
  */
 record Installation(Path home, Path lib) {
     Path script(String name) {
@@ -31,10 +31,10 @@ record Installation(Path home, Path lib) {
         return lib.resolve("admin-ui.jar");
     }
 
-    /** @param isInUse whether a process runs, which may still need the copy of an earlier build */
+    /** @param isInUse whether any process is running, and may still need the copy of an earlier build */
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
-        // The admin's archive of classes would take longer to write than several of its starts save.
+        // Skip the admin's class data archive, which takes longer to create than it saves over several starts.
         Path adminDirectory = unpack(
                 "admin-ui",
                 "admin-",
@@ -64,9 +64,9 @@ record Installation(Path home, Path lib) {
     }
 
     /**
-     * Gives each build a folder, and links the module's jar to it when that is complete.
+     * Unpacks a build into its own directory, and then points the module's jar link at it.
      *
-     * @param command from the packaged jar and the folder, the command that fills the folder
+     * @param command given the packaged jar and the directory, returns the command that fills the directory
      */
     private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
             throws IOException {
@@ -94,7 +94,7 @@ record Installation(Path home, Path lib) {
                 .orElse(home.resolve(module + ".jar"));
     }
 
-    /** An archive of classes holds for one jar and one build of Java. */
+    /** Includes the Java build, because a class data archive is valid for only one jar and one JVM. */
     private static long checksum(Path jar) throws IOException {
         CRC32 crc = new CRC32();
         try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), crc)) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Starts nodes, the admin and commands with the settings of the local cluster, and waits for them. One thread. */
+/** Starts nodes, the admin and commands with the settings of the local cluster, and waits for them. Not thread-safe. */
 final class Launcher {
     static final String ADMIN = "admin";
     private static final int ADMIN_PORT = 15672;
@@ -31,7 +31,7 @@ final class Launcher {
     private final SavedEnvironment settings;
     private final Path secretFile;
 
-    /** The exit status of a command, and its standard output and error. */
+    /** The exit status of a command, and its combined standard output and error. */
     record CommandResult(int status, String output) {}
 
     Launcher(
@@ -47,7 +47,7 @@ final class Launcher {
         this.secretFile = secretFile;
     }
 
-    /** Does nothing if the node runs. */
+    /** Starts the node, unless it is already running. */
     void launch(LocalNode node) throws IOException {
         Map<String, String> variables = new HashMap<>();
         if (directory.isWitness(node)) {
@@ -77,7 +77,7 @@ final class Launcher {
         launch(node.name(), "run-node", ports, variables);
     }
 
-    /** Does nothing if the admin runs. */
+    /** Starts the admin, unless it is already running. */
     void launchAdmin() throws IOException {
         List<LocalNode> brokers = directory.brokers();
         Map<String, String> variables = new HashMap<>();
@@ -86,7 +86,7 @@ final class Launcher {
                 "LEVERET_NODES",
                 brokers.stream().map(node -> "127.0.0.1:" + node.controlPort()).collect(Collectors.joining(",")));
         variables.put("LEVERET_JAR", installation.adminJar().toString());
-        // Heap options in Java's own variables are meant for the nodes.
+        // Heap options in the JVM's own environment variables are meant for the nodes.
         variables.put(
                 "LEVERET_ADMIN_JAVA_OPTS",
                 "-Xms48m " + setting("LEVERET_ADMIN_JAVA_OPTS", setting("LEVERET_JAVA_OPTS", "-Xmx512m")));
@@ -99,7 +99,7 @@ final class Launcher {
         }
     }
 
-    /** The file with the numbers of the nodes that the admin was given. */
+    /** Returns the file that lists the numbers of the nodes that the admin was started with. */
     Path adminNodesFile() {
         return directory.processDirectory(ADMIN).resolve("nodes");
     }
@@ -109,7 +109,7 @@ final class Launcher {
         if (processManager.isRunning(name)) {
             return false;
         }
-        // The answers of another cluster would pass for those of this one.
+        // Otherwise another cluster's responses would be mistaken for this one's.
         for (int port : ports) {
             if (!Await.until(PORT_RELEASE_TIMEOUT_SECONDS, () -> !LoopbackProbe.isOpen(port))) {
                 throw new LocalCommandException(
@@ -128,7 +128,7 @@ final class Launcher {
         return value.isEmpty() ? defaultValue : value;
     }
 
-    /** The setting is the port of the first node, and the others follow. */
+    /** Returns the node's port. The setting gives the first node's port, and the others use consecutive ones. */
     private String port(String name, String defaultValue, LocalNode node) {
         String firstPort = setting(name, defaultValue);
         if (!firstPort.matches("none|\\d{1,5}")) {
@@ -142,7 +142,7 @@ final class Launcher {
         return processManager.isRunning(node.name()) && LoopbackProbe.isReady(node.controlPort());
     }
 
-    /** A drained node is not ready until it is revived or restarted. */
+    /** Whether the node is drained. A drained node does not become ready until it is revived or restarted. */
     boolean isDrained(LocalNode node) throws IOException {
         return processManager.isRunning(node.name())
                 && !isReady(node)
@@ -170,7 +170,7 @@ final class Launcher {
         }
     }
 
-    /** Fails at once if the process can never become ready. */
+    /** Waits for the process to become ready, and returns false on timeout. Fails immediately if it never can. */
     boolean tryAwaitReady(String name, int seconds, BooleanSupplier isReady) {
         return Await.until(seconds, () -> {
             requireAlive(name);
@@ -184,7 +184,7 @@ final class Launcher {
                 .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is "
                         + directory.logFile(name) + ", and ends with:\n" + String.join("\n", tailLog(name))))
                 .pid();
-        // A node that its cluster has forgotten keeps running.
+        // A node that was removed with forget_cluster_node keeps running.
         String lastLine = tailLog(name).stream().reduce("", (earlier, later) -> later);
         if (lastLine.contains(" ERROR " + pid + " ") && lastLine.contains("stays stopped")) {
             throw new LocalCommandException(name + ": " + lastLine.replaceFirst("^.*? : ", "")

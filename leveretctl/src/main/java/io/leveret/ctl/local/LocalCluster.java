@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The commands of {@code bin/leveret}. One thread. */
+/** Implements the commands of {@code bin/leveret}. Not thread-safe. */
 final class LocalCluster {
     private static final int DEFAULT_NODE_COUNT = 3;
     private static final int EARLY_FAILURE_SECONDS = 5;
@@ -55,7 +55,7 @@ final class LocalCluster {
                 drained.add(node);
             }
         }
-        // The first command after a build writes the archive of the command line.
+        // The first command after a build creates the CLI's class data archive.
         launcher.runCtl(nodes.get(0), "help");
         for (LocalNode node : nodes) {
             launcher.launch(node);
@@ -100,7 +100,7 @@ final class LocalCluster {
             throw new LocalCommandException(
                     "the cluster in " + directory.path() + " has no witness. Use 'up' and then 'add --witness'");
         }
-        // An earlier release made these readable for others.
+        // An earlier release left these directories readable by other users.
         for (String each : processNames()) {
             if (Files.isDirectory(directory.processDirectory(each))) {
                 Files.setPosixFilePermissions(
@@ -123,14 +123,14 @@ final class LocalCluster {
         warnIfTwoNodes(fetchMemberCount());
     }
 
-    /** Succeeds when nothing runs, because scripts clean up with it. */
+    /** Stops all processes. Succeeds even if none is running, because scripts use it for cleanup. */
     void down() throws IOException {
         if (!directory.hasCluster()) {
             err.println("leveret: there is no cluster in " + directory.path() + ", so nothing was stopped");
             return;
         }
         processManager.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
-        // All at the same time, because the last ones would otherwise wait for a majority.
+        // Signal all nodes together, because the last ones would otherwise wait for a majority.
         directory.nodes().forEach(node -> processManager.find(node.name()).ifPresent(ProcessHandle::destroy));
         for (LocalNode node : directory.nodes()) {
             processManager.stop(node.name(), LocalMembership.NODE_STOP_SECONDS);
@@ -156,7 +156,10 @@ final class LocalCluster {
         processManager.stop(resolveProcessToStop(name), LocalMembership.NODE_STOP_SECONDS);
     }
 
-    /** Scripts end a process without asking whether it runs, so one that does not is no failure. */
+    /**
+     * Resolves the process to stop. One that is not running is not an error, because scripts stop processes
+     * unconditionally.
+     */
     private String resolveProcessToStop(String name) throws IOException {
         directory.requireCluster();
         String process = name.equals(Launcher.ADMIN)
@@ -183,7 +186,7 @@ final class LocalCluster {
         }
         LocalNode node = directory.requireMember(name);
         launcher.launch(node);
-        // A node that starts alone is not ready until it reaches its peers. So this only waits for an early failure.
+        // A node that starts alone is not ready until it reaches its peers, so wait only for an early failure.
         if (!launcher.tryAwaitReady(node.name(), EARLY_FAILURE_SECONDS, () -> launcher.isReady(node))) {
             err.println(node + " runs, but is not ready yet. Its log is " + directory.logFile(node.name()));
         }
@@ -214,7 +217,10 @@ final class LocalCluster {
                 + (directory.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
-    /** Asks the cluster, because a forgotten node keeps its folder. Zero if no node answers. */
+    /**
+     * Queries the cluster, because a node removed with forget_cluster_node keeps its directory. Returns 0 if no node
+     * responds.
+     */
     private long fetchMemberCount() throws IOException {
         Launcher launcher = launcher();
         for (LocalNode node : directory.nodes()) {

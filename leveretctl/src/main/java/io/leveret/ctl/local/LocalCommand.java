@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 
-/** Reads the arguments of {@code bin/leveret}, and runs the command. */
+/** Parses the arguments of {@code bin/leveret}, and runs the command. */
 public final class LocalCommand {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 64;
@@ -38,7 +38,7 @@ public final class LocalCommand {
 
     private LocalCommand() {}
 
-    /** @param arguments the folder above {@code bin}, and then the user's arguments */
+    /** @param arguments the parent directory of {@code bin}, followed by the user's arguments */
     public static void main(String[] arguments) {
         List<String> argumentList = List.of(arguments);
         System.exit(run(
@@ -49,7 +49,7 @@ public final class LocalCommand {
                 System.err));
     }
 
-    /** @return the exit status */
+    /** Runs the command, and returns the exit status. */
     static int run(
             Path home, List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         try {
@@ -103,7 +103,7 @@ public final class LocalCommand {
         return value;
     }
 
-    /** @return whether the words are a command */
+    /** Runs the command. Returns false if the arguments do not form a valid command. */
     private boolean runOn(LocalCluster cluster) throws IOException {
         switch (positionals.isEmpty() ? "" : positionals.get(0) + " NODE".repeat(positionals.size() - 1)) {
             case "up" -> cluster.up(nodes, isWitness);

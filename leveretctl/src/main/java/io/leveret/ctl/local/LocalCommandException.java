@@ -1,6 +1,6 @@
 package io.leveret.ctl.local;
 
-/** A command of {@code bin/leveret} has failed. The message is for its user. */
+/** Thrown when a {@code bin/leveret} command fails. The message is shown to the user. */
 final class LocalCommandException extends RuntimeException {
     LocalCommandException(String message) {
         super(message, null, false, false);

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Adds nodes to the local cluster, and takes them out. One thread. */
+/** Adds nodes to the local cluster, and removes them. Not thread-safe. */
 record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launcher launcher, PrintStream out) {
     static final int NODE_STOP_SECONDS = 60;
     static final int ADMIN_STOP_SECONDS = 20;
@@ -21,7 +21,10 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
         return node;
     }
 
-    /** A node that runs hands its queues over and leaves. One that does not run is forgotten. */
+    /**
+     * Removes a node. A running node hands over its queues and leaves. A stopped one is removed with
+     * forget_cluster_node.
+     */
     void remove(LocalNode node, boolean isForced) throws IOException {
         if (folder.brokers().equals(List.of(node))) {
             throw new LocalCommandException(
@@ -36,7 +39,8 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
             if (result.status() == 0) {
                 out.print(result.output());
             } else if (!result.output().contains("not_a_cluster_node")) {
-                // That error is none: an earlier attempt was interrupted after the node had left.
+                // Ignore not_a_cluster_node, which means that an earlier attempt was interrupted after the node had
+                // left.
                 throw new LocalCommandException(result.output().strip());
             }
         }
@@ -47,7 +51,7 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
     }
 
     private void leave(LocalNode node, boolean isForced) throws IOException {
-        // The stop ends transient messages, so the mirrors must have them before.
+        // Stopping discards transient messages, so synchronise the mirrors first.
         if (launcher.isReady(node) || launcher.isDrained(node)) {
             runStep(node, "revive", "drain", "--sync");
         }
@@ -77,7 +81,7 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
                         () -> new LocalCommandException("no other node is ready. Start a majority of the nodes first"));
     }
 
-    /** The folder of a removed node is deleted, but not the messages that it has set aside. */
+    /** Moves a removed node's set-aside messages out of its directory before that is deleted. */
     private void preserveSetAsideMessages(LocalNode node, LocalNode targetNode) throws IOException {
         List<Path> entries = ClusterDirectory.entries(setAsideDirectory(node));
         if (entries.stream().noneMatch(path -> Files.exists(path.resolve("messages")))) {
@@ -103,7 +107,9 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
         return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 
-    /** The admin learns the nodes at its start. It starts again only if a majority could run without any node that it knows. */
+    /**
+     * The admin reads the node list only at startup. Restarts it if a majority could run without any node on that list.
+     */
     private void restartAdminIfNeeded() throws IOException {
         List<String> adminNodes =
                 Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();

@@ -1,8 +1,8 @@
 package io.leveret.ctl.local;
 
-/** A node of the local cluster. Its name and its ports follow from its number. Pure. */
+/** A node of the local cluster, whose name and ports are derived from its number. Deterministic. */
 record LocalNode(int number) {
-    /** The ports of a tenth node would be those of others. */
+    /** A tenth node's ports would collide with those of other nodes. */
     static final int MAX_NUMBER = 9;
 
     /** @param name such as {@code rabbit2} or {@code rabbit2@localhost} */
@@ -30,7 +30,7 @@ record LocalNode(int number) {
         return 15680 + number;
     }
 
-    /** Its entry in {@code LEVERET_INITIAL_MEMBERS}. */
+    /** Returns the node's entry for {@code LEVERET_INITIAL_MEMBERS}. */
     String memberEntry() {
         return fullName() + "=127.0.0.1:" + (25671 + number) + ":" + (5700 + number) + ":" + (25680 + number) + ":"
                 + controlPort();

@@ -7,7 +7,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
 
-/** Asks a port of the loopback address what is behind it. Any thread. */
+/** Probes ports on the loopback address. Thread-safe. */
 final class LoopbackProbe {
     private static final int TIMEOUT_MILLIS = 3_000;
 
@@ -26,13 +26,13 @@ final class LoopbackProbe {
         return readinessStatus(port) == HttpURLConnection.HTTP_OK;
     }
 
-    /** As {@link #isReady}, for a server that may have TLS or a path prefix, and then refuses the request. */
+    /** Like {@link #isReady}, but tolerates a server that rejects the request because it uses TLS or a path prefix. */
     static boolean isResponding(int port) {
         int status = readinessStatus(port);
         return status > 0 && status != HttpURLConnection.HTTP_UNAVAILABLE;
     }
 
-    /** @return the status of the health check, or 0 without an answer */
+    /** Returns the HTTP status of the readiness check, or 0 if there is no response. */
     private static int readinessStatus(int port) {
         try {
             URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/health/readiness");

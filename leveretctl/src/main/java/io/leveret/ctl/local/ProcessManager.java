@@ -12,15 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The processes of the local cluster, which outlive this one. Each has its id in a file of its folder. One thread. */
+/**
+ * Manages the processes of the local cluster, which outlive this one. Each has a pid file in its directory. Not
+ * thread-safe.
+ */
 final class ProcessManager {
     private static final int KILL_TIMEOUT_SECONDS = 10;
 
-    /** Without setsid, as on macOS, the process stays in the group of the terminal, and must ignore its signals. */
+    /** Without setsid, as on macOS, the process stays in the terminal's process group, and must ignore its signals. */
     private static final String DETACH_SCRIPT =
             "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
 
-    /** A process that starts or ends shows only its program, or nothing. */
+    /** Matches Leveret's command lines. A process that is starting or exiting shows only its executable, or nothing. */
     private static final Pattern LEVERET_COMMAND_LINE =
             Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
 
@@ -58,7 +61,7 @@ final class ProcessManager {
             String pid = Files.exists(pidFile(name))
                     ? Files.readString(pidFile(name)).strip()
                     : "";
-            // After a reboot the id may be that of another program.
+            // After a reboot, the pid may belong to another program.
             return pid.matches("\\d{1,18}")
                     ? ProcessHandle.of(Long.parseLong(pid))
                             .filter(each -> LEVERET_COMMAND_LINE
@@ -71,7 +74,7 @@ final class ProcessManager {
         }
     }
 
-    /** In a container whose first process reaps no children, one that has ended stays as a zombie. */
+    /** Treats zombies as dead. They linger in a container whose init process does not reap children. */
     private static boolean isAliveAndNotZombie(ProcessHandle process) {
         try {
             Path status = Path.of("/proc/" + process.pid() + "/status");
@@ -81,7 +84,7 @@ final class ProcessManager {
         }
     }
 
-    /** Asks a process to stop, and kills it after this time. */
+    /** Stops a process gracefully, and kills it after the timeout. */
     void stop(String name, int timeoutSeconds) throws IOException {
         find(name).ifPresent(process -> {
             process.destroy();

@@ -11,14 +11,15 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * The variables that {@code up} was given, so that a process that starts later from another shell is like the others.
+ * The environment variables of the last {@code up}, saved so that a process started later from another shell gets the
+ * same settings.
  *
- * @param directory the working directory, in which relative paths of the settings begin
+ * @param directory the working directory, against which relative paths in the settings are resolved
  */
 record SavedEnvironment(Map<String, String> variables, Path directory) {
     private static final String DIRECTORY_KEY = "directory";
 
-    /** The data directory has these itself. */
+    /** Not saved, because the data directory already determines them. */
     private static final Set<String> EXCLUDED_VARIABLES =
             Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
 
@@ -30,7 +31,7 @@ record SavedEnvironment(Map<String, String> variables, Path directory) {
         return new SavedEnvironment(variables, directory);
     }
 
-    /** These settings on top of the stored ones. A directory of an earlier release has none. */
+    /** Overlays these settings on the saved ones. Data directories of earlier releases have no saved settings. */
     SavedEnvironment mergeWithSaved(Path file) throws IOException {
         if (!Files.exists(file)) {
             return this;

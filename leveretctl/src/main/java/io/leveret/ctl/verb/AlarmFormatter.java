@@ -20,14 +20,14 @@ final class AlarmFormatter {
         }
     }
 
-    /** Reads an alarm from the answer of a health check: {@code {"node":…,"resource":…}}. */
+    /** Formats an alarm from a health check response: {@code {"node":…,"resource":…}}. */
     static String describe(JsonNode alarm) {
         return new Alarm(alarm.path("node").asString(""), alarm.path("resource").asString("")).describe();
     }
 
     private AlarmFormatter() {}
 
-    /** A line for each alarm, or {@code (none)}. */
+    /** Returns one line per alarm, or {@code (none)}. */
     static String text(JsonNode nodes) {
         List<String> lines = collectAlarms(nodes).stream().map(Alarm::describe).toList();
         return lines.isEmpty() ? "(none)" : String.join("\n", lines);

@@ -58,7 +58,7 @@ final class AlarmVerbs {
         invocation.printResult(noAlarmsMessage(invocation, isClusterWide), HealthVerbs.okResult(invocation));
     }
 
-    /** {@code global} has the alarms of other nodes. */
+    /** Builds the JSON result. Its field {@code global} lists the alarms of other nodes. */
     private static ObjectNode findings(Invocation invocation, JsonNode alarms) {
         ObjectNode findings =
                 HealthVerbs.okResult(invocation).put("message", "Node " + invocation.node() + " reported alarms");
@@ -69,7 +69,7 @@ final class AlarmVerbs {
         return findings;
     }
 
-    /** A line for each alarm in the cluster. */
+    /** Returns a description of each alarm in the cluster. */
     static List<String> activeAlarms(Invocation invocation) {
         return describeAll(HealthVerbs.runCheck(invocation, "alarms").body().path("alarms"));
     }

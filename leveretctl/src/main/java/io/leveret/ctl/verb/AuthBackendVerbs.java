@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands that ask the authentication backends: what they make of a login, and whether they work. */
+/** Commands that explain how the authentication backends handle a login, and check that they are available. */
 final class AuthBackendVerbs {
     private static final String QUEUE = "queue";
     private static final String EXCHANGE = "exchange";
@@ -52,7 +52,7 @@ final class AuthBackendVerbs {
 
     private static void explain(Invocation invocation) {
         String path = "/explain-login" + buildQuery(invocation);
-        // Nobody should type a password for a node that is down.
+        // Fail before prompting for a password if the node is down.
         invocation.client().get("/node");
         String user = invocation.arguments().isEmpty() ? "" : invocation.argument(0);
         ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(invocation.err()));
@@ -123,7 +123,7 @@ final class AuthBackendVerbs {
         result.path("notes").forEach(note -> printLine(invocation, "  " + note.asString("")));
     }
 
-    /** A line break in a group or a scope must not look like a line of the explanation. */
+    /** Escapes the line, so that a line break in a group or scope cannot forge a line of the explanation. */
     private static void printLine(Invocation invocation, String line) {
         invocation.client().namesToEscape().add(line);
         invocation.print(line);

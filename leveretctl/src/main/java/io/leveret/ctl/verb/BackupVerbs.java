@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that copy a running cluster to a folder, and a folder into a new cluster. */
+/** Commands that back up a running cluster to a directory, and restore a backup into a new cluster. */
 final class BackupVerbs {
     private static final String RETRY_ADVICE =
             "The backup is incomplete. Run it again into an empty directory; --queue-pattern can leave the queue out.";
@@ -88,8 +88,8 @@ final class BackupVerbs {
                 invocation.client().get("/queues"));
         directory.write("cluster.json", List.of(cluster).iterator());
         List<SavedQueue> savedQueues = new ArrayList<>();
-        // A delayed message that becomes due moves on to another queue. So these queues are read first: it is in one of
-        // the two readings. They are restored last, so that it arrives behind the saved messages.
+        // A delayed message moves to another queue when it is due. Read the delay queues first, so that it is captured
+        // in one of the two. Restore them last, so that it arrives after the saved messages.
         List<JsonNode> delayQueues = delayQueues(definitions);
         int delayQueueCount = 0;
         for (JsonNode queue : Stream.concat(delayQueues.stream(), definitions.path("queues").values().stream())
@@ -118,7 +118,10 @@ final class BackupVerbs {
         invocation.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 
-    /** The queues in which delayed messages wait. Definitions leave them out, because they come with their exchanges. */
+    /**
+     * Returns the queues that hold delayed messages. Definitions omit them, because they are created with their
+     * exchanges.
+     */
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
                 .filter(element -> element.path("type").asString("").equals("x-delayed-message"))

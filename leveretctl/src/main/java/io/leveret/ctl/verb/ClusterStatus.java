@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The command cluster_status. */
+/** Implements the {@code cluster_status} command. */
 final class ClusterStatus {
-    /** States in which a node can tell about members only. */
+    /** States in which a node can report only the membership. */
     private static final Set<String> NOT_SERVING_STATES = Set.of("starting", "waiting", "leaving");
 
     private static final String PORTS_HEADING = "Unreachable inter-node ports";
@@ -33,9 +33,9 @@ final class ClusterStatus {
     private final JsonNode features;
     private final JsonNode members;
 
-    /** Null for a node before release 1.1.0, which cannot tell. */
+    /** Null for nodes before release 1.1.0, which do not report unreachable ports. */
     private final @Nullable JsonNode unreachablePorts;
-    /** Null for a node before release 1.1.0, which cannot tell. */
+    /** Null for nodes before release 1.1.0, which do not report incomplete queues. */
     private final @Nullable JsonNode incompleteQueues;
 
     private ClusterStatus(Invocation invocation) {
@@ -80,7 +80,7 @@ final class ClusterStatus {
         }
     }
 
-    /** Empty for a node of release 0.2.0. */
+    /** Returns an empty list for a node of release 0.2.0. */
     private static JsonNode fetchMembers(Invocation invocation) {
         ControlClient.NodeResponse response = invocation.client().request("GET", "/members", null);
         return response.isMissing()
@@ -217,14 +217,14 @@ final class ClusterStatus {
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
     }
 
-    /** The number of processors of each node that has answered. */
+    /** Returns the number of processors of each node that responded. */
     private ObjectNode cores() {
         ObjectNode cores = ValueFormatter.NODE_FACTORY.objectNode();
         select(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
     }
 
-    /** The nodes of each zone. */
+    /** Returns the node names, grouped by zone. */
     private Map<String, List<String>> zones() {
         return select(nodes, node -> node.hasNonNull("zone")).stream()
                 .collect(Collectors.groupingBy(

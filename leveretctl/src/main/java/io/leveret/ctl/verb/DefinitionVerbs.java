@@ -32,7 +32,7 @@ final class DefinitionVerbs {
 
     private static final int PROGRESS_INTERVAL_SECONDS = 2;
 
-    /** For smaller imports the output is that of RabbitMQ, however slow the machine is. */
+    /** Smaller imports print no progress, so that their output matches RabbitMQ's even on a slow machine. */
     private static final int MIN_CHANGES_FOR_PROGRESS = 1_000;
 
     private DefinitionVerbs() {}
@@ -108,7 +108,7 @@ final class DefinitionVerbs {
     private static NodeResponse sendWithProgress(Invocation invocation, String path, Map<?, ?> definitions) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
-        // A question that fails ends only the questions.
+        // A failed progress request stops only the progress reports.
         Future<?> progressTask = timer.scheduleWithFixedDelay(
                 () -> printProgress(invocation),
                 PROGRESS_INTERVAL_SECONDS,
@@ -139,7 +139,7 @@ final class DefinitionVerbs {
                     + report.summary() + ".");
         } else {
             report.remarks().forEach(invocation::printInfo);
-            // Scripts know this sentence from RabbitMQ. Here the import is complete by now.
+            // Scripts expect this message from RabbitMQ, although the import has already completed.
             invocation.printInfo(
                     "Successfully started definition import. This process is asynchronous and can take some time.");
         }

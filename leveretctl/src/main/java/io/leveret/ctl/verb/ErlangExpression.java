@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An Erlang expression, reduced so that it can be looked up in a table. Pure.
+ * An Erlang expression, normalised so that it can be matched against known patterns. Deterministic.
  *
- * @param shape without white space, and with {@code $} for each binary
- * @param strings the contents of its strings and binaries, in their order
+ * @param shape the expression without whitespace, and with {@code $} in place of each binary
+ * @param strings the contents of its strings and binaries, in order
  */
 record ErlangExpression(String shape, List<String> strings) {
     private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"", Pattern.DOTALL);

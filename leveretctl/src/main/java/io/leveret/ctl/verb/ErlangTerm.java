@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/** A value as {@code eval} prints it: in Erlang's syntax on one line, or as JSON. Pure. */
+/** A value as {@code eval} prints it: in Erlang's syntax on one line, or as JSON. Deterministic. */
 record ErlangTerm(String text, JsonNode json) {
     static ErlangTerm of(boolean value) {
         return new ErlangTerm(String.valueOf(value), ValueFormatter.NODE_FACTORY.booleanNode(value));

@@ -24,13 +24,15 @@ import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
- * {@code eval} and {@code eval_file}. They run no code, but answer the expressions that Puppet, Chef and cluster scripts use: see
- * docs/reference/cli.md. An expression may hold a password, so no message repeats it.
+ * Implements {@code eval} and {@code eval_file}. They run no code, but recognise the expressions that Puppet, Chef and
+ * cluster scripts use: see docs/reference/cli.md. An expression may contain a password, so it is never echoed.
  */
 final class EvalVerbs {
     private static final int MAX_EXPRESSION_BYTES = 64 << 10;
 
-    /** Lines of a command, and the parts of expressions that it replaces. The first match counts. */
+    /**
+     * Each line has a command, followed by the expression fragments for which it is suggested. The first match wins.
+     */
     private static final String ALTERNATIVES = """
             federation_status rabbit_federation
             shovel_status rabbit_shovel
@@ -79,7 +81,7 @@ final class EvalVerbs {
                         .withArguments("<file_path>", 1, Verb.ANY_NUMBER));
     }
 
-    /** Reads the file that the argument names, or standard input. */
+    /** Reads the expression from the file argument, or else from standard input. */
     private static String readExpression(Invocation invocation) {
         try (InputStream in =
                 invocation.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(invocation.argument(0)))) {
@@ -132,7 +134,7 @@ final class EvalVerbs {
         };
     }
 
-    /** Scripts take any answer as a sign of life, so the node is asked. */
+    /** Contacts the node before returning a constant, because scripts treat any result as proof that it is up. */
     private static ErlangTerm constant(Invocation invocation, ErlangTerm value) {
         HealthVerbs.fetchState(invocation);
         return value;
@@ -149,7 +151,7 @@ final class EvalVerbs {
             return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
         }
         ErlangTerm tags = atoms(List.copyOf(user.path("tags").values()));
-        // Of two backends, the second gives the rights.
+        // If two backends are combined, the second provides authorisation.
         String authz = user.at("/external/backend").asString("internal").replaceFirst(".*\\+", "");
         ErlangTerm backend = tuple(atom("rabbit_auth_backend_" + authz), atom("none"));
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));

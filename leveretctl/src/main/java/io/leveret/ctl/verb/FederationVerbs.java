@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/** Commands for federation links. {@code set_parameter federation-upstream} and a policy create them. */
+/** Commands for federation links, which are created by {@code set_parameter federation-upstream} and a policy. */
 final class FederationVerbs {
-    /** The columns, and the fields of the API. */
+    /** Maps column names to API field names. */
     private static final Map<String, String> COLUMNS = new TreeMap<>(Map.ofEntries(
             Map.entry("consumer_tag", "consumer_tag"),
             Map.entry("error", "error"),

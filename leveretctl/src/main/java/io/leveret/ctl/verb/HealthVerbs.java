@@ -137,7 +137,7 @@ final class HealthVerbs {
                 ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
     }
 
-    /** Why a check has failed, and for which queues. */
+    /** Describes why a check failed, and lists the affected queues. */
     static String describeFailure(NodeResponse response) {
         return response.reason() + "."
                 + SafetyVerbs.networkProblems(response.body()).stream()
@@ -148,7 +148,10 @@ final class HealthVerbs {
                         .collect(Collectors.joining());
     }
 
-    /** A line for each queue. Without queues, or with network problems, the cluster itself is at risk. */
+    /**
+     * Creates the failure with one line per queue. If there are no queues, or there are network problems, it reports
+     * the cluster itself as at risk.
+     */
     private static CtlException criticalFailure(
             Invocation invocation, NodeResponse response, String finding, String consequence) {
         JsonNode queues = response.body().path("queues");
@@ -172,7 +175,7 @@ final class HealthVerbs {
                 findings);
     }
 
-    /** Nodes before 1.0.0 give no {@code readable_name}. */
+    /** Builds the name locally, because nodes before 1.0.0 do not return {@code readable_name}. */
     static String describeQueue(JsonNode queue) {
         return "queue '" + queue.path("name").asString("") + "' in vhost '"
                 + queue.path("vhost").asString("") + "'";

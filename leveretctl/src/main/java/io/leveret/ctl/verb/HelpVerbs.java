@@ -51,7 +51,7 @@ final class HelpVerbs {
         invocation.print(Help.of(verb, invocation.program()));
     }
 
-    /** Scripts compare the version of rabbitmqctl with 3.x. */
+    /** Reports the RabbitMQ version if invoked under a RabbitMQ name, because scripts compare it with 3.x. */
     private static void version(Invocation invocation) {
         String productVersion =
                 Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");

@@ -4,13 +4,13 @@ import io.leveret.ctl.command.ValueFormatter;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Formats a port of a node as text and as JSON. */
+/** Formats a node's listener as text and as JSON. */
 final class ListenerFormatter {
     private ListenerFormatter() {}
 
     /**
-     * {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller gives the first word in upper or
-     * lower case.
+     * Returns {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller supplies the first label,
+     * whose case varies.
      */
     static String text(String interfaceLabel, JsonNode listener) {
         return interfaceLabel + ": " + formatAddress(listener) + ", port: "

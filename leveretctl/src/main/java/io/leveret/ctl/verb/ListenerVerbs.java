@@ -24,7 +24,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that try, close and open the ports of a node, and show what it has for TLS. */
+/** Commands that test, suspend and resume a node's listeners, and show its TLS certificates and capabilities. */
 final class ListenerVerbs {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final String ALL_CERTIFICATES_PATH = "/health/checks/certificate-expiration/1000/years";
@@ -117,7 +117,7 @@ final class ListenerVerbs {
                 "Successfully connected to ports " + ports + " on node " + invocation.node() + ".", json);
     }
 
-    /** A listener on all interfaces is tried at the host of the node, any other one at its own address. */
+    /** Connects to the listener's own address, or to the given host if it listens on all interfaces. */
     private static boolean canConnect(String host, JsonNode listener) {
         String bindAddress = listener.path("ip_address").asString("");
         boolean isWildcard = bindAddress.isEmpty() || bindAddress.equals("::") || bindAddress.equals("0.0.0.0");
@@ -191,7 +191,7 @@ final class ListenerVerbs {
                 ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
     }
 
-    /** Reads a list from the TLS settings of this Java, which nodes have, too. */
+    /** Extracts a list from the local JVM's TLS defaults, which the nodes share. */
     @FunctionalInterface
     private interface TlsParameterExtractor {
         String[] extract(SSLParameters parameters);

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
-    /** After this time the cluster has given up a silent node, and its queues have failed over or are down. */
+    /** Within this time the cluster declares a silent node down, and its queues fail over or go down. */
     private static final int MAX_STATS_WAIT_SECONDS = 15;
 
     private static final Set<String> QUEUE_COLUMNS = Set.of(
@@ -197,7 +197,7 @@ public final class ListingVerbs {
         listing.printStream();
     }
 
-    /** The list. It is empty for a vhost that does not exist, as in rabbitmqctl. */
+    /** Fetches the vhost's objects of one kind. As in rabbitmqctl, an unknown vhost yields an empty list. */
     private static JsonNode fetchForVhost(Invocation invocation, String kind) {
         ControlClient.NodeResponse response = invocation
                 .client()
@@ -219,7 +219,7 @@ public final class ListingVerbs {
                     && (!invocation.has("local")
                             || queue.path("node").asString("").equals(invocation.node()));
         };
-        // A paused node cannot ask the others, so it lists what it knows.
+        // A paused node cannot query its peers, so it lists only its local state.
         Predicate<JsonNode> lacksStats = queues -> columns.stream().anyMatch(ListingVerbs::isStatsColumn)
                 && queues.values().stream().anyMatch(ListingVerbs::isUnresponsive)
                 && !invocation.client().state().equals("paused");
@@ -248,7 +248,7 @@ public final class ListingVerbs {
         return column.startsWith("message") || column.startsWith("consumer") || column.equals("memory");
     }
 
-    /** The node that answers waits only a few seconds for the leader of a queue. */
+    /** Returns whether a running queue lacks statistics. The node waits only a few seconds for each leader. */
     private static boolean isUnresponsive(JsonNode queue) {
         return isUp(queue) && !queue.has("messages");
     }
@@ -290,7 +290,7 @@ public final class ListingVerbs {
         };
     }
 
-    /** What is wrong with copies of the queue. Leveret's own column. */
+    /** Describes the problems of the queue's replicas, for a column that RabbitMQ does not have. */
     private static String describeReplicaProblems(JsonNode queue) {
         return queue.path("replication").path("replicas").values().stream()
                 .filter(replica -> replica.has("reason") && !replica.has("sync"))
@@ -345,7 +345,7 @@ public final class ListingVerbs {
         connections(invocation, columns, stompConnections);
     }
 
-    /** As a term of Erlang: {@code {0,9,1}} for AMQP, or one such as {@code {'STOMP',{1,2}}}. */
+    /** Formats the protocol as an Erlang term: {@code {0,9,1}} for AMQP, or e.g. {@code {'STOMP',{1,2}}}. */
     private static String protocol(JsonNode connection) {
         String protocolName = connection.path("protocol").asString("");
         return protocolName.contains("STOMP")

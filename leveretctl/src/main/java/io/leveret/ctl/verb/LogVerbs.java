@@ -120,9 +120,9 @@ public final class LogVerbs {
     }
 
     /**
-     * Asks for what is new, until the time is over or nobody reads the output any more.
+     * Polls for new entries until the duration has elapsed or the output is closed.
      *
-     * @param onStarted runs when all that follows will be seen
+     * @param onStarted runs once the start position is known, so that no later entry is missed
      */
     private static void follow(
             Invocation invocation, String path, Runnable onStarted, Consumer<JsonNode> sliceHandler) {

@@ -10,7 +10,7 @@ import io.leveret.model.PercentEncoding;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** Commands for the counts of authentication attempts. */
+/** Commands for authentication attempt statistics. */
 final class LoginVerbs {
     private static final List<String> COLUMNS =
             List.of("protocol", "auth_attempts", "auth_attempts_failed", "auth_attempts_succeeded");

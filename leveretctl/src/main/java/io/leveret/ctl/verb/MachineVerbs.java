@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that show how a node was started, and the network of its machine. */
+/** Commands that show a node's startup environment and the network configuration of its host. */
 final class MachineVerbs {
 
     private MachineVerbs() {}
@@ -87,7 +87,7 @@ final class MachineVerbs {
         invocation.printResult(formatLines(resolver, ": "), resolver);
     }
 
-    /** A line for each member of an object, or for each element if the member is a list. */
+    /** Formats an object with one line per field, or one line per element if the field is an array. */
     private static String formatLines(JsonNode object, String separator) {
         List<String> lines = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
@@ -104,9 +104,9 @@ final class MachineVerbs {
                 ValueFormatter.NODE_FACTORY.objectNode().put("source", source));
     }
 
-    /** Asks no node, because one with another secret would not answer. */
+    /** Prints the hash without contacting a node, which would reject the request if the secrets differ. */
     private static void printSecretHash(Invocation invocation) {
-        // The plain hash of a long secret is its key for HMAC, so that must not be shown.
+        // HMAC uses the plain hash of a long secret as its key, so hash a prefixed secret instead.
         String prefixedSecret =
                 "fingerprint of " + new ClusterSecret(invocation.environment(), invocation.options()).read();
         String hash = ControlSignature.digest(prefixedSecret.getBytes(StandardCharsets.UTF_8));

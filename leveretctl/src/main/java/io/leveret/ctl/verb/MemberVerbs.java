@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Commands with which a node enters or leaves a cluster: see docs/operating/clustering.md. */
+/** Commands that add a node to a cluster or remove it. See docs/operating/clustering.md. */
 final class MemberVerbs {
     private static final String RAM_UNSUPPORTED_MESSAGE =
             "The type ram has no effect, because every node keeps its data on disk";
@@ -80,7 +80,7 @@ final class MemberVerbs {
                         .withArguments("<disc | ram>"));
     }
 
-    /** Fails in the words of RabbitMQ while the broker runs. */
+    /** Fails with RabbitMQ's error message if the broker is running. */
     static void requireStopped(Invocation invocation) {
         if (!isStopped(invocation)) {
             throw new UsageException(NOT_STOPPED);
@@ -91,7 +91,7 @@ final class MemberVerbs {
         return HealthVerbs.fetchState(invocation).equals("stopped");
     }
 
-    /** As in RabbitMQ 3.13, a broker that runs is stopped for the join, and started again: here only without queues. */
+    /** Joins a cluster. As in RabbitMQ 3.13, a running broker is restarted, but only if it has no queues. */
     private static void join(Invocation invocation) {
         boolean isStopped = isStopped(invocation);
         NodeAddress seed = invocation.addressOf(invocation.argument(0));
@@ -109,10 +109,10 @@ final class MemberVerbs {
                 && isRunningMember(invocation.client().get("/nodes"), seed.node())) {
             invocation.print(ALREADY_MEMBER);
         } else if (!invocation.client().isRunning() || hasQueues(invocation)) {
-            // The stop would drop transient messages, and a join in the wrong direction would reset a node in use.
+            // Stopping would drop transient messages, and a join in the wrong direction would reset a node in use.
             throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
-            // A mistyped name must not cost the clients their connections.
+            // Check the name first, so that a typo does not disconnect the clients.
             invocation.client().forNode(seed).get("/node");
             ControlClient.requireOk(invocation.client().request("POST", "/node/process/stop_app", null));
             try {
@@ -176,7 +176,7 @@ final class MemberVerbs {
     }
 
     private static JsonNode changeMembership(Invocation invocation, String action, Map<String, String> body) {
-        // The node has a time limit of its own, after which it says what was in the way.
+        // The node has its own timeout, and then reports what blocked the operation.
         ControlClient client = invocation.has("timeout")
                 ? invocation.client()
                 : invocation.client().withoutTimeout();
@@ -194,7 +194,7 @@ final class MemberVerbs {
         return response;
     }
 
-    /** Asks a running node to forget another one. */
+    /** Implements {@code forget_cluster_node}, which removes another node from the cluster. */
     private static void forgetClusterNode(Invocation invocation) {
         boolean isOffline = invocation.has("offline");
         if (isOffline && !isStopped(invocation)) {

@@ -6,7 +6,7 @@ import io.leveret.ctl.command.Option;
 import java.util.Locale;
 import tools.jackson.databind.JsonNode;
 
-/** The option {@code --unit} of commands that show sizes. */
+/** The unit selected by the {@code --unit} option of commands that print sizes. */
 record MemoryUnit(String name, double bytes) {
     static final Option OPTION = Option.withValue("--unit", "<unit>", "bytes, kb, mb, gb (default) or tb");
 
@@ -24,7 +24,7 @@ record MemoryUnit(String name, double bytes) {
                 });
     }
 
-    /** Such as {@code 0.0644 gb}. */
+    /** Formats a size in this unit, for example {@code 0.0644 gb}. */
     String format(JsonNode size) {
         return String.format(Locale.ROOT, bytes == 1 ? "%.0f %s" : "%.4f %s", size.asDouble(0) / bytes, name);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** {@code migrate}: moves a running RabbitMQ cluster to this one. */
+/** The {@code migrate} command, which migrates a running RabbitMQ cluster to this one. */
 final class MigrateVerb {
     private static final String FROM = "from";
     private static final String FILE = "file";
@@ -37,7 +37,7 @@ final class MigrateVerb {
     private static final String ALL = "all";
     private static final String FORCE = "force";
     private static final String PATH = "/migration";
-    /** A link moves more in practice. This leaves room for disks and networks that are slow. */
+    /** Conservative transfer rate for the time estimate, to allow for slow disks and networks. */
     private static final int MESSAGES_PER_SECOND = 5_000;
 
     private static final long MIB = 1 << 20;
@@ -77,7 +77,7 @@ final class MigrateVerb {
         }
     }
 
-    /** A missing migration has a reason of its own. */
+    /** Throws if the response is an error. A 404 (no migration) is reported with the node's own message. */
     private static NodeResponse requireSuccess(NodeResponse response) {
         if (response.isMissing()) {
             throw CtlException.error(CtlException.DATA_ERROR, response.reason());
@@ -148,7 +148,7 @@ final class MigrateVerb {
                 .count();
     }
 
-    /** Prints what needs attention, and a summary. */
+    /** Prints the findings that need attention and a summary, and returns the parsed report. */
     private static MigrationReport printReport(Invocation invocation, NodeResponse response) {
         MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
         if (invocation.isJson()) {

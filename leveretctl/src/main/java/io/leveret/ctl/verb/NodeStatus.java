@@ -7,7 +7,7 @@ import io.leveret.model.PercentEncoding;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The command status. */
+/** Implements the {@code status} command. */
 final class NodeStatus {
 
     private NodeStatus() {}
@@ -32,7 +32,7 @@ final class NodeStatus {
         printTotals(invocation, overview, vhostCount);
     }
 
-    /** Comes first, because the other lines of a paused node look as usual. */
+    /** Prints a warning if the node is paused. It comes first, because the rest of the output looks normal. */
     static void warnIfPaused(Invocation invocation, String state) {
         if (state.equals("paused")) {
             invocation.print(heading("Paused"));
@@ -147,7 +147,7 @@ final class NodeStatus {
         return json;
     }
 
-    /** Copies the fields that are known. @param fields such as {@code limit=proc_total}, with spaces between them */
+    /** Copies fields if present. They are space-separated names or pairs such as {@code limit=proc_total}. */
     private static void copyFields(JsonNode from, ObjectNode to, String fields) {
         for (String field : fields.split(" ")) {
             String[] names = field.split("=", -1);

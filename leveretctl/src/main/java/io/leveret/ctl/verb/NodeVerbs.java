@@ -101,7 +101,7 @@ final class NodeVerbs {
         }
     }
 
-    /** A node may wait at its start for the same nodes as the caller. */
+    /** Returns whether the node is still starting. It may be waiting for the same nodes as the caller. */
     private static boolean isStarting(Invocation invocation) {
         return invocation.client().state().equals("starting");
     }

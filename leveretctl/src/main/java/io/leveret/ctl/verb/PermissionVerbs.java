@@ -152,7 +152,7 @@ final class PermissionVerbs {
                 .request("PUT", PercentEncoding.path("permissions", vhost, invocation.argument(0)), body));
     }
 
-    /** Shows an invalid regular expression as the Erlang term that scripts expect. */
+    /** Throws if the response is an error. An invalid regex is reported as the Erlang term scripts expect. */
     private static void requirePatternsAccepted(NodeResponse response) {
         Matcher matcher = INVALID_REGEX_ERROR.matcher(response.isOk() ? "" : response.reason());
         if (matcher.matches()) {

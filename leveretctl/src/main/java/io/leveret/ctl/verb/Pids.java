@@ -6,8 +6,8 @@ import java.util.zip.CRC32;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Makes process ids like those of Erlang: {@code <node.number.number.0>}. Scripts read the node from such an id, and
- * pass it to close_connection. The numbers only distinguish the objects of one node.
+ * Generates Erlang-style process ids: {@code <node.number.number.0>}. Scripts read the node from such an id, and pass
+ * it to close_connection. The numbers only distinguish the objects of one node.
  */
 final class Pids {
     private Pids() {}

@@ -20,12 +20,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional plugins in the settings of this machine.
+ * The configuration of the optional plugins on this machine.
  *
- * @param path of {@code enabled_plugins}; null if the node reads none
- * @param listed what that file has
- * @param enabledByEnvironment the optional plugins that something other than the file enables
- * @param disabledByEnvironment those that stay off whatever the file says
+ * @param path the {@code enabled_plugins} file, or null if the node does not read one
+ * @param listed the plugins listed in that file
+ * @param enabledByEnvironment the optional plugins enabled by environment variables instead of the file
+ * @param disabledByEnvironment the plugins disabled by environment variables, regardless of the file
  */
 record PluginFile(
         @Nullable Path path,
@@ -33,7 +33,7 @@ record PluginFile(
         List<String> enabledByEnvironment,
         List<String> disabledByEnvironment) {
 
-    /** Without these, the node would warn that it has ports which the file does not ask for. */
+    /** Contents of a new file. Without these, the node would warn about ports of unlisted plugins. */
     private static final List<String> DEFAULT_PLUGINS = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
     static PluginFile of(Invocation invocation) {
@@ -52,7 +52,7 @@ record PluginFile(
         }
     }
 
-    /** The optional plugins that the node has after its next start. */
+    /** Returns the optional plugins that will be enabled after the node's next start. */
     List<String> enabled() {
         Set<String> all = new TreeSet<>(enabledByEnvironment);
         all.addAll(Plugins.optionalAmong(listed));
@@ -60,7 +60,7 @@ record PluginFile(
         return List.copyOf(all);
     }
 
-    /** Writes the file, if that changes anything. As in RabbitMQ, Web STOMP goes when STOMP goes. */
+    /** Applies the changes, writing the file if needed. As in RabbitMQ, removing STOMP removes Web STOMP. */
     PluginFile change(List<String> toAdd, List<String> toRemove) {
         for (String each : toAdd) {
             if (disabledByEnvironment.contains(each)) {
@@ -89,7 +89,7 @@ record PluginFile(
         return new PluginFile(path, updated, enabledByEnvironment, disabledByEnvironment);
     }
 
-    /** While the file lists a plugin, it hides a variable that enables it, too. So this reads the settings again. */
+    /** Fails if a variable still enables a removed plugin. Rereads the settings, as the file masked the variable. */
     void checkRemovedPluginsDisabled(PluginFile before, Invocation invocation) {
         List<String> removed = new ArrayList<>(before.enabled());
         removed.removeAll(enabled());
@@ -108,7 +108,7 @@ record PluginFile(
         }
     }
 
-    /** In place, because the file may be mounted into a container. */
+    /** Overwrites the file in place, because it may be mounted into a container. */
     private void write(List<String> plugins) {
         if (path == null) {
             throw CtlException.error(
@@ -120,7 +120,7 @@ record PluginFile(
             boolean isNew = !Files.exists(path);
             Files.writeString(path, EnabledPlugins.text(plugins));
             if (isNew) {
-                // Root writes it, and the node's user must read it.
+                // The file is written by root, but must be readable by the node's user.
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
             }
         } catch (IOException e) {

@@ -19,14 +19,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The commands of rabbitmq-plugins. What plugins add to RabbitMQ is part of Leveret. Most are always on: enabling one succeeds,
- * and disabling one is refused. The optional ones go into {@code enabled_plugins}, which a node reads when it starts.
+ * The commands of rabbitmq-plugins. Leveret has the features of RabbitMQ's plugins built in. Most are always on:
+ * enabling one succeeds, and disabling one is refused. The optional ones are listed in {@code enabled_plugins}, which a
+ * node reads at startup.
  */
 final class PluginVerbs {
 
     private static final List<String> OPTIONAL = List.of(Plugins.STOMP, Plugins.WEB_STOMP);
 
-    /** The plugins of RabbitMQ whose functions Leveret has. */
+    /** The RabbitMQ plugins whose features Leveret provides. */
     private static final List<String> SUPPORTED = Plugins.with(OPTIONAL);
 
     private PluginVerbs() {}
@@ -105,7 +106,7 @@ final class PluginVerbs {
         }
     }
 
-    /** The plugins of the node; none if it does not answer. While an image is built there is no node, and no secret. */
+    /** Returns the node's plugins, or none if it cannot be queried, as during an image build (no node, no secret). */
     private static List<String> fetchRunningPlugins(Invocation invocation) {
         try {
             invocation.client().get("/node");
@@ -155,7 +156,7 @@ final class PluginVerbs {
         change(invocation, requested, others);
     }
 
-    /** The optional plugins among the arguments. */
+    /** Validates the arguments and returns the optional plugins among them. */
     private static List<String> pluginsToEnable(Invocation invocation) {
         printHeader(invocation, "Enabling");
         String missing = invocation.arguments().stream()

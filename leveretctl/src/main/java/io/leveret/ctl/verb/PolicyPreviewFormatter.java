@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** A node's preview of a policy change, for people. Pure. */
+/** Formats a node's preview of a policy change as human-readable text. Deterministic. */
 final class PolicyPreviewFormatter {
     private static final List<Map.Entry<String, String>> EFFECTS = List.of(
             Map.entry("leaders_moved", "Leaders that would move"),
@@ -32,7 +32,7 @@ final class PolicyPreviewFormatter {
 
     private PolicyPreviewFormatter() {}
 
-    /** What the change does to mirrors that its author may not expect. */
+    /** Returns warnings about effects on mirrors that the operator may not expect. */
     static List<String> warnings(JsonNode preview) {
         List<String> warnings = new ArrayList<>();
         for (Map.Entry<String, String> entry : WARNINGS) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands that find the policies which mirror queues, or which match an object. */
+/** Commands that find policies that enable mirroring or that match a given object. */
 final class PolicySearchVerbs {
     private PolicySearchVerbs() {}
 

@@ -116,7 +116,7 @@ final class PolicyVerbs {
         warnAboutUnknownNodes(invocation, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 
-    /** A preview asks all nodes. One that hangs must not keep an operator from changing a policy. */
+    /** Requests a preview from all nodes. Returns null on timeout, so that a hung node cannot block a change. */
     private static @Nullable NodeResponse requestPreview(
             Invocation invocation, String method, String path, @Nullable JsonNode body) {
         try {
@@ -154,7 +154,6 @@ final class PolicyVerbs {
         }
     }
 
-    /** Parses an argument as JSON. */
     static JsonNode parseJson(String json) {
         try {
             return ControlClient.JSON.valueToTree(LenientJson.read(json));

@@ -19,12 +19,12 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Commands that stop the process of a node, or wait for it. They work on the machine or in the container of the node,
- * because they use the id of its process.
+ * Commands that stop a node's process or wait for it. They use the process id, so they must run on the node's machine
+ * or in its container.
  */
 final class ProcessVerbs {
     private static final int AWAIT_SECONDS = 300;
-    /** A part of the command line of every node. It tells a node from another program with the same process id. */
+    /** Substring of every node's command line. Distinguishes a node from another program with the same pid. */
     private static final String COMMAND_LINE_MARKER = "node-service";
 
     private ProcessVerbs() {}
@@ -80,7 +80,7 @@ final class ProcessVerbs {
         }
     }
 
-    /** The process of the node, by a pid file or by what the node says. */
+    /** Finds the node's process, using the pid file if given and otherwise the pid that the node reports. */
     private static ProcessHandle findNodeProcess(Invocation invocation) {
         String pid = invocation.arguments().isEmpty()
                 ? fetchPid(invocation)
@@ -98,7 +98,7 @@ final class ProcessVerbs {
     private static String fetchPid(Invocation invocation) {
         JsonNode runtime = invocation.client().get("/node/runtime");
         String host = runtime.path("host").asString("");
-        // In containers all nodes have the same process id, so this would stop the wrong one.
+        // In containers all nodes have the same pid, so without this check the wrong node would be stopped.
         if (!host.equals(RabbitMqSettings.hostName())) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,

@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Waits for a synchronisation or a rebalance, so that the next line of a script may stop a node. */
+/** Waits for a synchronisation or a rebalance to finish, so that a script can then safely stop a node. */
 final class QueueOperationWaiter {
-    /** How long a mirror may show no synchronisation: it has not begun yet, or the mirror is about to join. */
+    /** How long to wait while no mirror reports a sync, which may not have started or be about to finish. */
     private static final int IDLE_SECONDS = 30;
 
     private static final int REPORT_SECONDS = 2;
 
     private QueueOperationWaiter() {}
 
-    /** Waits until all mirrors are in sync, for as long as one of them is synchronising. */
+    /** Waits until all mirrors are in sync. Fails if none of them is synchronising any more. */
     static void awaitInSync(Invocation invocation, String path) {
         long startNanos = System.nanoTime();
         long lastActiveNanos = startNanos;
@@ -67,7 +67,7 @@ final class QueueOperationWaiter {
                 + (replica.has("reason") ? " (" + replica.path("reason").asString() + ")" : "");
     }
 
-    /** Begins a rebalance, and waits until its replicas and leaders have moved. */
+    /** Starts a rebalance, and waits until its replicas and leaders have moved. */
     static void rebalance(Invocation invocation, String query) {
         ControlClient.requireOk(
                 invocation.client().request("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));

@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Commands that RabbitMQ has for quorum queues. Here they work for every queue. */
+/** RabbitMQ's commands for quorum queues. In Leveret they work for every queue. */
 final class QuorumVerbs {
     private static final int MAX_PRINTED_PAYLOAD_BYTES = 1_000;
 
@@ -110,7 +110,7 @@ final class QuorumVerbs {
         }
         invocation.printInfo("Peeking at queue " + invocation.argument(0) + " at position " + invocation.argument(1)
                 + " on node " + invocation.node() + " ...");
-        fetchQueue(invocation); // fails if there is none
+        fetchQueue(invocation); // fails if the queue does not exist
         MessagePageIterator pages =
                 new MessagePageIterator(invocation, invocation.vhost(), invocation.argument(0), "Nothing was changed.");
         int index = Integer.parseInt(invocation.argument(1)) - 1;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** The dry run and the cancellation of a rebalance. {@link QueueOperationWaiter} runs one. */
+/** Previews or cancels a rebalance. {@link QueueOperationWaiter} starts one. */
 final class RebalanceRequests {
     private RebalanceRequests() {}
 

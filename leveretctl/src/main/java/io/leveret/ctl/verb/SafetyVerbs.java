@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The command what_if, and the incomplete queues of cluster_status. */
+/** Implements {@code what_if} and the section on incomplete queues in {@code cluster_status}. */
 final class SafetyVerbs {
-    /** Differs from the codes of errors, so that a script can tell "no" from "unknown". */
+    /** Exit code for "unsafe". It differs from the error codes, so scripts can distinguish it from a failure. */
     private static final int UNSAFE = 1;
 
     private SafetyVerbs() {}
@@ -68,14 +68,14 @@ final class SafetyVerbs {
         return String.join("\n", lines);
     }
 
-    /** The messages about broken links and unresponsive nodes in a response. Releases before 1.2.0 send none. */
+    /** Returns the response's messages on broken links and unresponsive nodes. Releases before 1.2.0 send none. */
     static List<String> networkProblems(JsonNode response) {
         return response.path("network_problems").values().stream()
                 .map(ValueFormatter::toPlainText)
                 .toList();
     }
 
-    /** @param nodes the response of {@code /incomplete-queues} */
+    /** Formats the response of {@code /incomplete-queues}. */
     static String formatIncompleteQueues(JsonNode nodes) {
         return nodes.values().stream()
                 .map(node -> "Start " + node.path("node").asString("")

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class SetAsideVerbs {
     private static final String LIST_PATH = "/node/process/set-aside";
     private static final int AWAIT_SECONDS = 60;
-    /** What has held up one queue for a minute, such as an alarm, may hold up a thousand. */
+    /** Shorter wait after one restore has timed out. The cause, such as an alarm, may block every queue. */
     private static final int SHORT_AWAIT_SECONDS = 5;
 
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
@@ -61,7 +61,7 @@ final class SetAsideVerbs {
                         .withOptions(ALL));
     }
 
-    /** As in "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
+    /** Describes an entry, for example "200 messages of queue 'orders' in vhost '/' (id 1a2b3c4d5)". */
     static String describe(JsonNode entry) {
         long messages = entry.path("messages").asLong(0);
         return messages + (messages == 1 ? " message of " : " messages of ")
@@ -70,7 +70,7 @@ final class SetAsideVerbs {
 
     private static String describeQueue(JsonNode entry) {
         String queue = HealthVerbs.describeQueue(entry);
-        // Clients choose the names, and a line break would forge a line of cluster_status.
+        // Queue names come from clients, so escape line breaks, which could forge lines of cluster_status.
         return CONTROL_CHARACTER
                 .matcher(queue)
                 .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));
@@ -80,7 +80,7 @@ final class SetAsideVerbs {
         return entry.path("id").asString("");
     }
 
-    /** What an operator does about the messages that a node has set aside. */
+    /** Returns instructions for an operator on handling a node's set-aside messages. */
     static String advice(String node) {
         return "Run 'leveretctl -n " + node + " list_set_aside' and check each queue first: a restore duplicates the"
                 + " messages of a mirrored queue that lost nothing. Then use restore_set_aside ID for what is missing,"
@@ -94,7 +94,7 @@ final class SetAsideVerbs {
         new Listing(invocation, columns).addAll(entries).printStream();
     }
 
-    /** All ids are checked before anything changes. */
+    /** Returns the entries selected by the arguments. Validates all ids before anything is changed. */
     private static List<JsonNode> selectEntries(Invocation invocation) {
         if (invocation.has("all") != invocation.arguments().isEmpty()) {
             throw UsageException.badArgument("Give either --all, or ids from list_set_aside");
@@ -133,7 +133,7 @@ final class SetAsideVerbs {
         }
     }
 
-    /** The list decides, because a missing vhost has the same status. */
+    /** Returns whether the entry no longer exists. Checks the list, as a missing vhost also causes a 404. */
     private static boolean isGone(Invocation invocation, JsonNode entry, ControlClient.NodeResponse response) {
         return response.isMissing()
                 && invocation.client().get(LIST_PATH).values().stream()

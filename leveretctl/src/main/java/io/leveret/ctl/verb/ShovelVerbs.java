@@ -19,7 +19,7 @@ final class ShovelVerbs {
     private static final List<String> COLUMNS =
             List.of("name", "vhost", "type", "state", "source", "destination", "node", "last_changed", "reason");
 
-    /** RabbitMQ's further columns. Scripts read the table by position, so it stays as it is. */
+    /** Additional RabbitMQ columns. They are left out of the table, because scripts parse it by position. */
     private static final List<String> JSON_ONLY_COLUMNS = List.of(
             "termination_reason", "source_protocol", "destination_protocol", "source_queue", "destination_queue");
 

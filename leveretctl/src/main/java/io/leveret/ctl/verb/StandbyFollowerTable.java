@@ -8,14 +8,14 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The part of {@code standby status} about the vhosts that are active here. */
+/** Prints the section of {@code standby status} for the vhosts that are active in this cluster. */
 final class StandbyFollowerTable {
     private static final List<String> COLUMNS =
             List.of("vhost", "role", "follower", "state", "lag_seconds", "last_seen_seconds", "reason");
 
     private StandbyFollowerTable() {}
 
-    /** One row for each follower, and for each vhost without one. */
+    /** Prints one row per follower, and one for each vhost that has no followers. */
     static void print(Invocation invocation, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {

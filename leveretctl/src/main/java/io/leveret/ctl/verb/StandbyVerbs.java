@@ -20,7 +20,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The command for a passive cluster. */
+/** The {@code standby} command, which manages a passive cluster. */
 final class StandbyVerbs {
     private static final List<String> COLUMNS = List.of(
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
@@ -76,7 +76,7 @@ final class StandbyVerbs {
         }
     }
 
-    /** A password may have a comma. */
+    /** Splits the URI list only at commas followed by a scheme, because a password may contain a comma. */
     private static List<String> parseUris(Invocation invocation) {
         return invocation.arguments().size() < 2
                 ? List.of()
@@ -108,7 +108,7 @@ final class StandbyVerbs {
         }
     }
 
-    /** The vhosts that belong to a pair. A node of release 0.3.0 has none. */
+    /** Fetches the vhosts that belong to a cluster pair. A node running release 0.3.0 has none. */
     private static List<JsonNode> fetchPairedVhosts(Invocation invocation) {
         NodeResponse response = invocation.client().request("GET", "/standby", null);
         return response.isMissing()
@@ -137,7 +137,7 @@ final class StandbyVerbs {
         return vhosts;
     }
 
-    /** The links of release 0.3.0 that are not converted yet: shovels from a queue of the active cluster. */
+    /** Fetches the unconverted links of release 0.3.0, which are shovels from a queue of the active cluster. */
     private static List<JsonNode> fetchLegacyLinks(Invocation invocation, List<JsonNode> converted) {
         List<JsonNode> shovels =
                 invocation.client().get("/shovels").values().stream().toList();
@@ -168,7 +168,7 @@ final class StandbyVerbs {
         List<JsonNode> active =
                 paired.stream().filter(element -> !element.has("link")).toList();
         List<JsonNode> rows = invocation.has("followers") ? List.of() : linkRows(invocation, filterNonActive(paired));
-        // Scripts take any row of a quiet status for a passive vhost.
+        // In quiet mode, scripts assume that every row is a passive vhost.
         boolean showsFollowers = invocation.has("followers") || (invocation.isVerbose() && !active.isEmpty());
         if (!showsFollowers || !rows.isEmpty()) {
             new Listing(invocation, invocation.has("queues") ? QUEUE_COLUMNS : COLUMNS)

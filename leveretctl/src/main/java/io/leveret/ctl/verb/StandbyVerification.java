@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Runs the steps of {@code standby verify}, and prints their results. One thread. Bound: one row for each queue. */
+/**
+ * Runs the steps of {@code standby verify}, and prints their results. Not thread-safe. Bound: one row for each queue.
+ */
 final class StandbyVerification {
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");
@@ -28,7 +30,7 @@ final class StandbyVerification {
         this.invocation = invocation;
     }
 
-    /** @param queue null for all */
+    /** Verifies the given queue in each of the vhosts, or all queues if {@code queue} is null. */
     void run(List<String> vhosts, @Nullable String queue) {
         try {
             vhosts.forEach(each -> verify(each, queue));

@@ -11,7 +11,7 @@ import io.leveret.model.PercentEncoding;
 import java.util.List;
 import java.util.Map;
 
-/** Commands for the stores of the metadata and of the statistics. */
+/** Commands for the metadata store and the statistics database. */
 final class StoreVerbs {
     private StoreVerbs() {}
 

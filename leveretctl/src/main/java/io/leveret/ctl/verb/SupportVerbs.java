@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reports for support, and commands that scripts call although a Leveret node has nothing to do for them. */
+/** Commands that produce support reports, and no-op commands that exist for compatibility with scripts. */
 final class SupportVerbs {
     private static final List<String> GLOBAL_SECTIONS =
             List.of("status", "cluster_status", "environment", "list_connections", "list_channels");
@@ -47,7 +47,7 @@ final class SupportVerbs {
 
     private SupportVerbs() {}
 
-    /** @param verbs all commands, of which a report runs several */
+    /** Returns the commands. {@code verbs} supplies all CLI commands, several of which {@code report} runs. */
     static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
                 Verb.of(
@@ -99,7 +99,7 @@ final class SupportVerbs {
                         .withArguments("<directory>"));
     }
 
-    /** Says a sentence if the node's broker runs, and prints a value unless it is empty. */
+    /** Checks that the broker is running, then prints the message, and the value unless it is empty. */
     private static void printValue(Invocation invocation, String message, String value) {
         invocation.client().get("/node");
         invocation.printInfo(message);
@@ -137,7 +137,7 @@ final class SupportVerbs {
                             invocation.err(),
                             invocation.environment(),
                             invocation.rawEnvironment()));
-            // A report is sent to other people. JSON has no spaces, so each of its texts is looked at alone.
+            // Reports are shared, so redact passwords. JSON has no spaces, so each string is redacted separately.
             invocation.print(Stream.of(buffer.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
                     .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))
                     .collect(Collectors.joining("\"")));

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Commands that show what the threads of a node do. They compare samples, so the node keeps nothing for them. */
+/** Commands that show a node's thread activity. They compare samples, so the node needs no state. */
 final class ThreadVerbs {
     private static final int SAMPLE_SECONDS = 5;
     private static final int ROWS_ON_SCREEN = 20;
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
     private static final String EVENT_LOOP_PREFIX = "leveret-loop";
 
-    /** Calls in which a thread waits for work, although Java counts it as running. The last one takes the samples. */
+    /** Frames in which a thread is idle although Java reports it as runnable. The last one is the sampler. */
     private static final Pattern IDLE_FRAME =
             Pattern.compile("(?i)poll|\\.accept|\\.waitFor|SocketDispatcher\\.read|dumpThreads");
 
@@ -75,7 +75,7 @@ final class ThreadVerbs {
 
     private static void observe(Invocation invocation) {
         int interval = invocation.positiveIntOption("interval", SAMPLE_SECONDS);
-        // The first screen comes soon.
+        // The first sample is short, so that the first screen appears quickly.
         for (int seconds = 1; !invocation.out().checkError(); seconds = interval) {
             Listing threads = sampleBusiestThreads(invocation, seconds, ROWS_ON_SCREEN);
             if (invocation.isVerbose()) {
@@ -142,7 +142,7 @@ final class ThreadVerbs {
                 text.toString(), ValueFormatter.NODE_FACTORY.arrayNode().addAll(suspects.values()));
     }
 
-    /** Most threads that wait are idle. An event loop must never wait. */
+    /** Returns whether the thread has work. Most waiting threads are idle, but an event loop must never wait. */
     private static boolean hasWork(JsonNode thread) {
         String topFrame = thread.path("stack").path(0).asString("");
         return switch (thread.path("state").asString("")) {

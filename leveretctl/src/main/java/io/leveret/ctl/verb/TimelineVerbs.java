@@ -13,7 +13,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/** The command timeline. */
+/** The {@code timeline} command. */
 final class TimelineVerbs {
     private static final String DEFAULT_COUNT = "50";
     private static final List<String> COLUMNS = List.of("time", "user", "via", "summary", "outcome", "reason");

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Commands of RabbitMQ that a Leveret node cannot carry out. They fail with status 69 and say why, and what to use
- * instead, so that nobody searches for a mistake in their script.
+ * RabbitMQ commands that Leveret does not support. They exit with status 69 and print the reason and an alternative, so
+ * that users do not search for a bug in their script.
  */
 final class UnsupportedVerbs {
     private static final String ERLANG_REASON = "Leveret runs on Java, not on Erlang";
@@ -41,7 +41,7 @@ final class UnsupportedVerbs {
         return List.copyOf(verbs);
     }
 
-    /** Lists what {@code encode} and {@code decode} can use, which is nothing. */
+    /** Creates a command that lists the algorithms of {@code encode} and {@code decode}. The list is empty. */
     private static Verb emptyAlgorithmListVerb(String name, String kind) {
         String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
         return Verb.of(name, Group.CONFIGURATION, summary, invocation -> {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** The commands of rabbitmq-upgrade, for scripts that restart one node after the other. */
+/** The commands of rabbitmq-upgrade, for scripts that perform a rolling restart. */
 final class UpgradeVerbs {
     private static final int AWAIT_SECONDS = 120;
     private static final String MAINTENANCE_PATH = "/node/maintenance";
@@ -59,8 +59,8 @@ final class UpgradeVerbs {
     }
 
     /**
-     * Waits until a health check passes. A fault that lasts, such as a cluster of two nodes, is only told: no later moment
-     * is better for the stop, and a script should go on to its next step.
+     * Waits until a health check passes. A permanent failure, such as in a two-node cluster, only causes a warning,
+     * because waiting would not make the stop safer and the script should continue.
      */
     private static void awaitHealthCheck(Invocation invocation, String condition, String check) {
         int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);

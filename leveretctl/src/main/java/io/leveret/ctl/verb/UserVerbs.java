@@ -95,7 +95,7 @@ final class UserVerbs {
         return user;
     }
 
-    /** The password: this argument, or a line from standard input. */
+    /** Returns the password from the given argument, or reads it from standard input if that is absent. */
     private static String readPassword(Invocation invocation, int index) {
         if (invocation.arguments().size() > index) {
             return invocation.argument(index);
@@ -152,7 +152,7 @@ final class UserVerbs {
         invocation.printOutcome("Success");
     }
 
-    /** The user, or null for wrong credentials. If the node cannot tell, as under the login throttle, the command fails. */
+    /** Returns the user, or null for wrong credentials. Throws if they cannot be verified, e.g. when throttled. */
     static @Nullable JsonNode verifyCredentials(Invocation invocation, String user, String password) {
         NodeResponse response = invocation
                 .client()
@@ -162,7 +162,7 @@ final class UserVerbs {
                 : ControlClient.requireOk(response).body();
     }
 
-    /** The login counts as one from the node's own host. */
+    /** Builds the body of an authentication request, which is treated as a login from localhost. */
     static ObjectNode credentials(String user, String password) {
         return ValueFormatter.NODE_FACTORY
                 .objectNode()

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All commands, in the order of the help text. A new class of verbs needs a line here. */
+/** Registry of all commands, in the order of the help text. Each new verb class must be added here. */
 public final class Verbs {
     public static final List<Verb> ALL = Stream.of(
                     AlarmVerbs.all(),
@@ -61,7 +61,7 @@ public final class Verbs {
         return Verb.find(ALL, name);
     }
 
-    /** The command with the most similar name, or null when none is similar enough. */
+    /** Returns the most similar command name, or null if none is similar enough. */
     public static @Nullable String findMostSimilar(String name) {
         String best = null;
         double bestSimilarity = MIN_SIMILARITY;

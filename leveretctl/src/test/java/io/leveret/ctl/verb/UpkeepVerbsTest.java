@@ -125,7 +125,7 @@ class UpkeepVerbsTest extends CtlTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
-    /** Like Windows, a zip file has no POSIX permissions, and cannot open a folder. */
+    /** Like Windows, a zip file has no POSIX permissions, and cannot open a directory. */
     @Test
     void aBackupNeedsNoPosix() throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {

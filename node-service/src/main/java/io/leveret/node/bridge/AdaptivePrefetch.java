@@ -1,34 +1,34 @@
 package io.leveret.node.bridge;
 
 /**
- * Chooses how many messages another broker may send before they are acknowledged. AMQP counts messages, so large ones
- * come with a smaller prefetch, and need not wait in the {@link Spool}. One thread adds sizes, another one reads.
+ * Adapts the prefetch at a remote broker to the message size. AMQP limits messages rather than bytes, so large messages
+ * get a smaller prefetch, which keeps them out of the {@link Spool}. One thread records sizes, and another reads them.
  */
 final class AdaptivePrefetch {
-    /** Before any size is known. */
+    /** The prefetch to use before any message size is known. */
     static final int INITIAL_PREFETCH = 10;
 
-    /** Most of thousands of bridges are idle, so the busy ones get more than their part. */
+    /** Minimum byte budget. With thousands of bridges most are idle, so busy ones may exceed their fair share. */
     private static final long MIN_BUDGET_BYTES = 1 << 20;
-    /** A change takes a new consumer, so small ones are not worth it. */
+    /** Minimum factor for a change of prefetch. A change requires a new consumer, so small ones are skipped. */
     private static final int MIN_CHANGE_FACTOR = 2;
 
     private final int maxPrefetch;
     private volatile long estimatedBytes;
 
-    /** @param maxPrefetch what the bridge asks for, at least 1 */
+    /** @param maxPrefetch the configured prefetch, at least 1 */
     AdaptivePrefetch(int maxPrefetch) {
         this.maxPrefetch = maxPrefetch;
     }
 
-    /** A message has come. */
+    /** Records the size of a received message. */
     void recordSize(int bytes) {
         long previous = estimatedBytes;
-        // A large message counts at once, small ones after a while.
+        // The estimate rises immediately for a large message, and decays slowly for small ones.
         estimatedBytes = Math.max(bytes, previous - previous / 32);
     }
 
-    /** The prefetch with which the messages so far take these bytes; the current one unless that is far from it. */
+    /** Returns the prefetch that fits the byte budget, or the current one if the difference is small. */
     int computePrefetch(int current, long budgetBytes) {
         long ideal = Math.max(
                 1, Math.min(maxPrefetch, Math.max(MIN_BUDGET_BYTES, budgetBytes) / Math.max(1, estimatedBytes)));

@@ -27,13 +27,13 @@ import org.slf4j.event.Level;
  *                                     └──the last of a limited number of messages is confirmed──► done
  * </pre>
  *
- * The pauses after failures in a row get longer. All state belongs to the bridge's thread, because opening a connection
- * blocks.
+ * The reconnect delay grows with consecutive failures. All state is owned by the bridge's own thread, because opening a
+ * connection blocks.
  */
 final class Bridge implements BridgeRun.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
     private static final long MAX_RECONNECT_DELAY_SECONDS = 60;
-    /** Set by {@link #updatePlan}. */
+    /** Updated by {@link #updatePlan}. */
     private volatile BridgePlan plan;
 
     private final BridgeContext context;
@@ -43,7 +43,7 @@ final class Bridge implements BridgeRun.Owner {
     private final BlockingThread thread;
     private final BridgeProgress progress;
     private final Set<String> loggedWarnings = new HashSet<>();
-    /** Written by the thread of this bridge. */
+    /** Written only by the bridge's thread. */
     private volatile @Nullable BridgeRun run;
 
     private @Nullable Cancellable reconnectTimer;
@@ -54,8 +54,8 @@ final class Bridge implements BridgeRun.Owner {
     private final Runnable consumersGoneCallback = this::recheckDemand;
 
     /**
-     * @param timers runs the timer of the next attempt
-     * @param onCompleted runs when a limited number of messages was moved: the bridge is of no more use
+     * @param timers the executor that schedules reconnects
+     * @param onCompleted called when the message limit is reached, after which the bridge is no longer needed
      */
     Bridge(BridgePlan plan, BridgeContext context, NodeClock clock, SerialExecutor timers, Runnable onCompleted) {
         this.plan = plan;
@@ -77,7 +77,7 @@ final class Bridge implements BridgeRun.Owner {
         return consumersGoneCallback;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     BridgeProgress progress() {
         return progress;
     }
@@ -86,7 +86,7 @@ final class Bridge implements BridgeRun.Owner {
         thread.execute(this::open);
     }
 
-    /** The definitions of this cluster have changed. Any thread. @param newPlan continues the plan so far */
+    /** Switches to a compatible plan after this cluster's definitions have changed. May be called from any thread. */
     void updatePlan(BridgePlan newPlan) {
         plan = newPlan;
         if (plan.source().spec() instanceof SourceSpec.FederatedExchange) {
@@ -100,10 +100,10 @@ final class Bridge implements BridgeRun.Owner {
     }
 
     /**
-     * Closes both ends. Any thread.
+     * Closes the source and the target. May be called from any thread.
      *
-     * @param isPermanent nobody wants the bridge any more, so nothing of it is left at its source
-     * @param onStopped runs when nothing moves any more
+     * @param isPermanent whether the bridge is removed permanently, so that its queue at the source is cleaned up
+     * @param onStopped called once the transfer has stopped
      */
     void stop(boolean isPermanent, Runnable onStopped) {
         thread.execute(() -> {
@@ -174,7 +174,7 @@ final class Bridge implements BridgeRun.Owner {
         }
     }
 
-    /** A task of this bridge has thrown on another thread. Any thread. */
+    /** Called when a task of this bridge has thrown on another thread. May be called from any thread. */
     void onUncaughtException(Throwable cause) {
         thread.execute(() -> handleUnexpectedFailure(cause));
     }
@@ -224,7 +224,7 @@ final class Bridge implements BridgeRun.Owner {
                 Math.min(
                         MAX_RECONNECT_DELAY_SECONDS,
                         (long) initialDelaySeconds << Math.min(consecutiveFailures - 1, 6)));
-        // A reason that lasts is logged once, because thousands of bridges may try again every minute.
+        // Log a repeated reason at debug level, because thousands of bridges may retry every minute.
         LOG.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
                 .log("{} reconnects in {} s: {}", plan.displayName(), delaySeconds, reason);
         reconnectTimer = timers.schedule(() -> thread.execute(this::open), TimeUnit.SECONDS.toNanos(delaySeconds));

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which bridges one node should run, by one image of the metadata. A bridge with a {@link BridgePlan#colocatedQueue} runs on
- * the node that leads this queue. For the others the metadata say which: a bridge without a node is taken by the one
- * that runs the fewest. Pure.
+ * Determines from one metadata image which bridges a node should run. A bridge with a {@link BridgePlan#colocatedQueue}
+ * runs on that queue's leader node. The owners of all other bridges are recorded in the metadata, and an unassigned
+ * bridge is claimed by the node that runs the fewest. Deterministic.
  */
 record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
-    /** The command that gives a bridge of {@link #tasksToClaim} its node. */
+    /** Returns the command that assigns a node to a bridge from {@link #tasksToClaim}. */
     ClusterCommand claimCommand(String task, @Nullable BridgePlan plan) {
         ClusterNode delegate = findDelegate(task, plan);
         return delegate == null
@@ -30,12 +30,15 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
                 : new ClusterCommand.TakeTask(task, delegate.name(), delegate.boot());
     }
 
-    /** Whether another node should run the bridge, because this one is drained. */
+    /** Returns whether another node should run the bridge, because this node is drained. */
     boolean isDelegated(String task, BridgePlan plan) {
         return findDelegate(task, plan) != null;
     }
 
-    /** A drained node passes its part on itself, so that nodes of all versions agree on the parts. */
+    /**
+     * Returns the node that runs the bridge instead of this drained node, or null. A drained node still gets its share
+     * and delegates it, so that nodes of all versions compute the same shares.
+     */
     private @Nullable ClusterNode findDelegate(String task, @Nullable BridgePlan plan) {
         if (plan == null || plan.isNodeLocal() || plan.colocatedQueue() != null || !image.isDraining(self)) {
             return null;
@@ -59,7 +62,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
         return owner != null && owner.node().equals(self) && owner.boot() == boot;
     }
 
-    /** Spreads the bridges that no node has. Each node comes to the same result, and takes its own part. */
+    /** Distributes the unassigned bridges, and returns this node's share. Every node computes the same distribution. */
     List<String> tasksToClaim(Map<String, BridgePlan> desiredPlans) {
         Map<NodeName, Integer> counts = new TreeMap<>();
         for (ClusterNode node : image.nodes().values()) {
@@ -75,7 +78,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
             if (plan.colocatedQueue() != null || image.tasks().containsKey(task)) {
                 return;
             } else if (plan.isNodeLocal()) {
-                // Several nodes may try. The metadata let one have it.
+                // Several nodes may claim it, but the metadata accepts only one claim.
                 claims.add(task);
             } else if (!counts.isEmpty()) {
                 NodeName leastLoaded = Collections.min(counts.entrySet(), Map.Entry.comparingByValue())

@@ -7,29 +7,29 @@ import io.leveret.node.bridge.plan.SourceSpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a bridge needs of its node: the ends for each run, and facts about this cluster. */
+/** The node services that a bridge uses: it creates sources and targets, and describes this cluster. */
 interface BridgeContext {
     Source createSource(BridgePlan plan, BrokerAddress address);
 
     Target createTarget(BridgePlan plan, BrokerAddress address);
 
-    /** Deletes what a copy has left at its source. */
+    /** Deletes the queue and other objects that a {@link SourceSpec.FederatedExchange} has declared at its source. */
     void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange federated, BrokerAddress address)
             throws BridgeException;
 
-    /** Brings the definitions of the source here, if the plan wants it. @return why that failed; null when it did not */
+    /** Imports the source's definitions if the plan requires it. Returns the failure reason, or null. */
     @Nullable
     String importDefinitions(BridgePlan plan);
 
-    /** Why the rights of its author do not let the bridge run now; null if they do. */
+    /** Checks the permissions of the bridge's creator. Returns the reason for a refusal, or null if it may run. */
     @Nullable
     String refusalReason(BridgePlan plan);
 
-    /** The addresses in random order. */
+    /** Returns the addresses in random order. */
     List<BrokerAddress> shuffled(List<BrokerAddress> addresses);
 
     String clusterName();
 
-    /** Counts messages for the whole node. */
+    /** Adds to the node-wide count of transferred messages. */
     void recordTransferred(int count);
 }

@@ -42,25 +42,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops the bridges that {@link BridgeAssignment} gives this node, so that each runs on exactly one. A bridge stays
- * until its node is drained, stops, fails or loses the majority, or nobody wants it any more. Owned by one executor; any
- * thread may call the public methods.
+ * Starts and stops the bridges that {@link BridgeAssignment} assigns to this node, so that each runs on exactly one
+ * node. A bridge keeps running until it is removed, or its node is drained, stops, fails or loses the majority. Owned
+ * by one executor; the public methods are thread-safe.
  */
 public final class BridgeManager implements MetadataListener, MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeManager.class);
     private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Many changes come together. */
+    /** Delay for coalescing a burst of changes into one reconciliation. */
     private static final long COALESCE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** So many bridges start at a time, because each needs a thread to open its connections. */
+    /** Maximum number of bridges started per reconciliation, because each needs a thread to open its connections. */
     private static final int MAX_STARTS_PER_PASS = 20;
 
     private static final String DEFAULT_CLUSTER_NAME = "leveret";
 
     /**
-     * What bridges need of their node.
+     * The node services that bridges depend on.
      *
-     * @param maxMessageBytes a larger message stays at the other broker
-     * @param memory for the messages that bridges hold
+     * @param maxMessageBytes the maximum message size; a larger message stays at the remote broker
+     * @param memory the pool for the messages that bridges hold
      * @param dataDirectory the data directory
      * @param executor an event loop
      */
@@ -83,9 +83,9 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private final Spool spool;
     private final PeriodicTaskRunner migrationSync;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
-    /** Those of {@link #running} that are ending. */
+    /** The tasks in {@link #running} whose bridges are stopping. */
     private final Set<String> stopping = new HashSet<>();
-    /** Proposals without an answer. */
+    /** The tasks for which a proposal is in flight. */
     private final Set<String> pendingProposals = new HashSet<>();
 
     private final PlanningFailureLogger failureLog = new PlanningFailureLogger();
@@ -97,7 +97,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private volatile boolean hasPlannedBridges;
     private final LongAdder transferred = new LongAdder();
     private volatile List<BridgePlan.Kind> unplannedKinds = List.of();
-    /** Ends the suspension of a migration's bridges; null while there is none. */
+    /** The timer that resumes a migration's suspended bridges; null if they are not suspended. */
     private @Nullable Cancellable resumeTimer;
 
     private @Nullable SortedMap<String, TaskOwner> lastTasks;
@@ -118,10 +118,10 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     /**
-     * A bridge that this node runs.
+     * A bridge that runs on this node.
      *
-     * @param unackedCount messages that its source has delivered, and still has
-     * @param atMillis the time of the progress, since 1970
+     * @param unackedCount the number of messages that its source has delivered and that are still unacknowledged
+     * @param atMillis the time of the progress snapshot, in epoch milliseconds
      */
     public record RunningBridge(
             String task, BridgePlan plan, BridgeProgress.Snapshot progress, int unackedCount, long atMillis) {}
@@ -130,27 +130,27 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         return connections;
     }
 
-    /** Runs while this node serves clients and a migration is under way. */
+    /** Returns the periodic task that runs while this node serves clients and a migration is in progress. */
     public PeriodicTaskRunner migrationSync() {
         return migrationSync;
     }
 
-    /** The kind of each definition of the cluster that cannot be made into a bridge. */
+    /** Returns the bridge kind of each definition in the cluster for which planning has failed. */
     public List<BridgePlan.Kind> unplannedKinds() {
         return unplannedKinds;
     }
 
-    /** The messages that this node has moved, also with bridges that have ended. */
+    /** Returns the number of messages that this node has transferred, including those of stopped bridges. */
     public long transferredCount() {
         return transferred.sum();
     }
 
-    /** Whether any node should run a bridge. */
+    /** Returns whether the cluster has any bridges, on any node. */
     public boolean hasPlannedBridges() {
         return hasPlannedBridges;
     }
 
-    /** The bridges that this node runs, for each kind. */
+    /** Returns a summary of this node's bridges for each kind. */
     public List<BridgeSummary> summaries() {
         List<RunningBridge> localBridges = localBridges();
         return Stream.of(BridgePlan.Kind.values())
@@ -165,12 +165,15 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .toList();
     }
 
-    /** Only a migration takes from existing queues. An auto-delete queue would be deleted with the bridge's consumer. */
+    /**
+     * Returns whether the bridge belongs to a migration, which alone reads existing queues, and can be suspended. An
+     * auto-delete queue would be deleted with the bridge's consumer.
+     */
     public static boolean isSuspendable(BridgePlan plan) {
         return plan.source().spec() instanceof SourceSpec.ExistingQueue queue && !queue.isAutoDelete();
     }
 
-    /** Closes the bridges of a migration on this node for this time, so that their sources requeue what they hold. */
+    /** Stops this node's migration bridges for the given duration, so that their sources requeue unacked messages. */
     public void suspendMigration(Duration duration) {
         executor.execute(() -> {
             if (resumeTimer != null) {
@@ -183,12 +186,12 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         });
     }
 
-    /** Sets what brings the definitions of other clusters here. Called before the start. */
+    /** Sets the importer for the definitions of other clusters. Must be called before {@link #start}. */
     public void setDefinitionsImporter(RemoteDefinitionsImporter importer) {
         definitionsImporter = importer;
     }
 
-    /** Begins to run bridges. Called when this node serves clients. */
+    /** Starts running bridges. Called once this node serves clients. */
     public void start() {
         spool.clear();
         dependencies.store().addListener((MetadataListener) this);
@@ -230,7 +233,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         }
     }
 
-    /** An arrangement visits all bridges, so the changes that arrive before it begins share one. */
+    /** Queues a reconciliation. It visits all bridges, so changes that arrive before it starts are coalesced. */
     private void queueReconcile() {
         if (isReconcileQueued.compareAndSet(false, true)) {
             executor.execute(() -> {
@@ -251,7 +254,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         }
     }
 
-    /** Starts and stops bridges as the metadata say. */
+    /** Starts and stops bridges to match the metadata. */
     private void reconcile() {
         BridgeAssignment assignment = currentAssignment();
         ClusterImage image = assignment.image();
@@ -298,7 +301,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         return (resumeTimer == null || !isSuspendable(plan)) && assignment.isOwnedLocally(task, plan);
     }
 
-    /** How many bridges still run here, although this node is drained and another can take them. */
+    /** Returns the number of bridges that still run on this drained node, although another node can take them over. */
     public long pendingHandoverCount() {
         BridgeAssignment assignment = currentAssignment();
         return running.entrySet().stream()
@@ -370,7 +373,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         bridge.start();
     }
 
-    /** A task of one bridge has failed on the event loop. */
+    /** Called when a bridge's task has thrown on the event loop. */
     private void onUncaughtException(String task, Throwable cause) {
         Bridge bridge = running.get(task);
         if (bridge == null) {
@@ -400,7 +403,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
     }
 
-    /** The bridges that this node runs. */
+    /** Returns the bridges that run on this node. */
     public List<RunningBridge> localBridges() {
         return running.entrySet().stream()
                 .map(entry -> new RunningBridge(
@@ -412,7 +415,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .toList();
     }
 
-    /** Closes both ends of a bridge and opens them again. @return whether it runs on this node */
+    /** Reconnects a bridge's source and target. Completes with false if the bridge does not run on this node. */
     public CompletionStage<Boolean> restart(String task) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -425,13 +428,13 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 executor);
     }
 
-    /** The node that runs the bridge of a task in the metadata; null when none does. */
+    /** Returns the node that owns a bridge's task in the metadata, or null if it is unassigned. */
     public @Nullable NodeName owner(String task) {
         TaskOwner owner = dependencies.store().cluster().tasks().get(task);
         return owner == null ? null : owner.node();
     }
 
-    /** Stops all bridges of this node. Does not wait for them. */
+    /** Stops all bridges on this node, without waiting for them. */
     @Override
     public void close() {
         setServing(false);

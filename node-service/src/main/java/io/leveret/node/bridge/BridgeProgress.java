@@ -8,9 +8,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How a bridge is doing. Its thread writes, any thread reads. */
+/** Tracks the status of a bridge. Written by the bridge's thread, and readable from any thread. */
 public final class BridgeProgress {
-    /** The words of the API. */
+    /** The bridge states, as named in the API. */
     public enum State {
         STARTING,
         RUNNING,
@@ -18,17 +18,17 @@ public final class BridgeProgress {
     }
 
     /**
-     * One moment.
+     * The status of a bridge at one point in time.
      *
-     * @param sinceMillis when this state began, since 1970
-     * @param reason why the bridge does not run, or what does not work although it runs; null when all is well
-     * @param source the address in use; null when it does not run
-     * @param transferred messages since this node runs the bridge
-     * @param lastTransferMillis when the last one was moved; 0: none was
-     * @param unroutable messages that no queue of the target got
-     * @param isIdle there is nothing to move: no consumer waits, or the source queue does not exist
-     * @param remaining messages that are not moved yet; negative unless the source has copies of publishes
-     * @param caughtUpToMillis what was published until this time, since 1970, has been moved; 0: not known
+     * @param sinceMillis the time at which this state was entered, in epoch milliseconds
+     * @param reason why the bridge is not running, or a problem that it has while running; null if healthy
+     * @param source the source address in use; null if the bridge is not running
+     * @param transferred the number of messages transferred since the bridge started on this node
+     * @param lastTransferMillis the time of the last transfer; 0 if there was none
+     * @param unroutable the number of messages that reached no queue at the target
+     * @param isIdle whether there is nothing to transfer: no consumer is waiting, or the source queue does not exist
+     * @param remaining the number of messages still to transfer; negative unless the source is a standby queue
+     * @param caughtUpToMillis the time, in epoch milliseconds, up to which all publishes were transferred; 0 if unknown
      */
     public record Snapshot(
             State state,
@@ -43,17 +43,17 @@ public final class BridgeProgress {
             boolean isIdle,
             long remaining,
             long caughtUpToMillis) {
-        /** Whether the last attempt has failed, and somebody should look. */
+        /** Returns whether the last attempt failed in a way that needs an operator's attention. */
         public boolean isDown() {
             return state != State.RUNNING && reason != null && !isIdle;
         }
 
-        /** When this state began, in UTC, as the API writes times. */
+        /** Returns the time at which this state was entered, in UTC and in the API's format. */
         public String since() {
             return TIME_FORMAT.format(Instant.ofEpochMilli(sinceMillis));
         }
 
-        /** When the last message was moved, in UTC; null when none was. */
+        /** Returns the time of the last transfer in UTC, or null if there was none. */
         public @Nullable String lastTransferTime() {
             return lastTransferMillis == 0 ? null : TIME_FORMAT.format(Instant.ofEpochMilli(lastTransferMillis));
         }
@@ -111,7 +111,7 @@ public final class BridgeProgress {
         setIdle(wasIdle);
     }
 
-    /** @param problem what does not work although the bridge runs; null: all does */
+    /** @param problem a problem that does not stop the bridge; null if there is none */
     void markRunning(BrokerAddress newSource, BrokerAddress newTarget, @Nullable String problem) {
         transitionTo(State.RUNNING, problem, newSource, newTarget);
     }
@@ -137,7 +137,7 @@ public final class BridgeProgress {
         currentSnapshot = buildSnapshot();
     }
 
-    /** @param problem as for {@link #markRunning} */
+    /** Sets or clears a problem that does not stop the bridge. */
     void setProblem(@Nullable String problem) {
         reason = problem;
         currentSnapshot = buildSnapshot();
@@ -148,13 +148,13 @@ public final class BridgeProgress {
         currentSnapshot = buildSnapshot();
     }
 
-    /** @param newReason no message can move now; null when they can again */
+    /** @param newReason the reason why the transfer is stalled; null once it resumes */
     void setStallReason(@Nullable String newReason) {
         stallReason = newReason;
         currentSnapshot = buildSnapshot();
     }
 
-    /** @param count messages that the source has delivered, and still has */
+    /** @param count the number of messages that the source has delivered and that are still unacknowledged */
     void unackedCount(int count) {
         unackedCount = count;
     }
@@ -179,7 +179,7 @@ public final class BridgeProgress {
         currentSnapshot = buildSnapshot();
     }
 
-    /** @param newCaughtUpToMillis 0: as before */
+    /** @param newCaughtUpToMillis 0 to keep the previous value */
     void updateLag(long newRemaining, long newCaughtUpToMillis) {
         remaining = newRemaining;
         caughtUpToMillis = newCaughtUpToMillis == 0 ? caughtUpToMillis : newCaughtUpToMillis;

@@ -24,41 +24,44 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Both ends of a bridge, from their opening to the first failure. All state belongs to the bridge's thread. */
+/** One run of a bridge, from opening its source and target until the first failure. Owned by the bridge's thread. */
 final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeRun.class);
     private static final long MAX_RETRY_SECONDS = 60;
-    /** How often a bridge that works on demand looks for waiting consumers: while there are some, and else. */
+    /** Intervals at which an on-demand bridge polls its target, with and without consumers respectively. */
     private static final long DEMAND_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long IDLE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The pause before a refused message is published again doubles from this, up to a second or a minute. */
+    /**
+     * Initial delay before a refused message is republished. It doubles, up to a second if retries are cheap, and
+     * otherwise a minute.
+     */
     private static final long INITIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A wait for memory is shown when it has lasted this long. */
+    /** Time after which a wait for memory is reported. */
     private static final long STARVATION_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Definitions are compared with those of the source every so many seconds, and after a failure less often. */
+    /** Interval between imports of the source's definitions. The longer one applies after a failure. */
     private static final int IMPORT_INTERVAL_SECONDS = 10;
 
     private static final int IMPORT_RETRY_SECONDS = 60;
 
-    /** The bridge, which outlasts its runs. */
+    /** The bridge that owns this run, and outlives it. */
     interface Owner {
-        /** Any thread. */
+        /** May be called from any thread. */
         BridgePlan plan();
 
-        /** The same object for all runs, because the target queue keeps it. Any thread. */
+        /** Returns the same callback for all runs, because the target queue retains it. Thread-safe. */
         Runnable consumersGoneCallback();
 
-        /** Logs a fault of the URIs, unless an earlier run had the same. */
+        /** Logs a warning about the URIs, unless an earlier run has already logged it. */
         void warnOnce(String warning);
 
-        /** Closes the run, unless that has happened. */
+        /** Called when a run fails. Closes the run, unless it is already closed. */
         void onRunFailed(BridgeRun failedRun, String reason);
 
-        /** The last of a limited number of messages is confirmed. Closes the run. */
+        /** Called when the message limit is reached and the last message is confirmed. Closes the run. */
         void onRunCompleted();
     }
 
@@ -81,16 +84,16 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     private boolean isPaused;
     private volatile boolean isClosed;
     private @Nullable String loggedStallReason;
-    /** Shown while nothing worse is wrong. */
+    /** A warning about the URIs, which is reported unless there is a more serious problem. */
     private @Nullable String uriWarning;
 
     private boolean hasTransferred;
     private int consecutiveRefusals;
-    /** Counts the beginnings and ends of waits for memory. */
+    /** Incremented whenever a wait for memory starts or ends, to invalidate older timers. */
     private long starvationSequence;
 
     private boolean isStarvationReported;
-    /** So many messages had come when definitions were read at the source: these have their queues. */
+    /** Number of messages received before the last import of definitions. The queues for those messages exist. */
     private long receivedBeforeImport;
 
     private int secondsUntilImport = IMPORT_INTERVAL_SECONDS;
@@ -120,14 +123,14 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         return hasTransferred;
     }
 
-    /** The bindings that the source should have may have changed. */
+    /** Called when the desired bindings at the source may have changed. */
     void refreshBindings() {
         if (transfer != null) {
             Objects.requireNonNull(source).refreshBindings();
         }
     }
 
-    /** Any thread. */
+    /** Checks the target's demand again. May be called from any thread. */
     void recheckDemand() {
         if (transfer != null) {
             pollDemand(false);
@@ -146,7 +149,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
             source = context.createSource(plan(), address);
             opened[0] = source.open(this, isPaused);
         });
-        // Deliveries wait for this thread, so they find the transfer.
+        // Deliveries are queued for this thread, so none is processed before the transfer exists.
         transformer = plan().transformer(new BridgeEndpoints(
                 context.clusterName(), sourceAddress, opened[0].clusterName(), targetAddress));
         long messageLimit = plan().source().messageLimit();
@@ -167,7 +170,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** What is wrong with the URIs of a bridge that runs nevertheless. */
+    /** Logs and returns any problems with the URIs that do not prevent the bridge from running. */
     private @Nullable String checkUris(BrokerAddress sourceAddress, BrokerAddress targetAddress) {
         List<String> ignoredOptions = Stream.concat(
                         sourceAddress.ignoredOptions().stream(), targetAddress.ignoredOptions().stream())
@@ -194,7 +197,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** @return why definitions do not follow; null when they do, or need not. Messages go on in any case */
+    /** Imports the definitions if required, and returns the failure reason or null. Failures are not fatal. */
     private @Nullable String importDefinitions() {
         receivedBeforeImport = lag.receivedCount();
         String importError = context.importDefinitions(plan());
@@ -208,13 +211,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
         String importError = importDefinitions();
         if (importError != null) {
-            // The message stays at its source until it is known whether its queue exists.
+            // Leave the message at its source until it is known whether its queue exists.
             onFailure(importError);
         }
         return importError == null;
     }
 
-    /** Runs on the bridge's thread, once a second. */
+    /** Updates the lag, and periodically imports the definitions. Runs on the bridge's thread once a second. */
     private void measureLag() {
         try {
             checkPermissions();
@@ -232,7 +235,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** Tries the addresses one after the other. @return the first that works */
+    /** Tries the addresses in random order, and returns the first that works. */
     private BrokerAddress connectToAny(List<BrokerAddress> addresses, ConnectAttempt attempt) throws BridgeException {
         BridgeException lastFailure = new BridgeException("no URI is configured");
         for (BrokerAddress address : context.shuffled(addresses)) {
@@ -256,7 +259,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** Asks without this bridge's thread, which exists only while there is something to do. */
+    /** Polls the target's demand without using the bridge's thread, which only exists while it has work. */
     private void pollDemand(boolean isRepeating) {
         Target currentTarget = Objects.requireNonNull(target);
         currentTarget
@@ -272,7 +275,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
                 }));
     }
 
-    /** On the executor of the timers. */
+    /** Pauses or resumes the source according to the demand. Runs on the timer executor. */
     private void applyDemand(QueueDemand queueDemand) {
         boolean shouldPause = !demandRule.update(queueDemand) && !plan().isDraining() && !wouldPauseDeleteQueue();
         if (shouldPause != isPaused) {
@@ -284,12 +287,12 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         }
     }
 
-    /** A pause ends the consumer, and an auto-delete queue would be deleted with its last one. */
+    /** Returns whether pausing would delete the source: it cancels the consumer, which deletes an auto-delete queue. */
     private boolean wouldPauseDeleteQueue() {
         return !isPaused && plan().source().spec() instanceof SourceSpec.ExistingQueue queue && queue.isAutoDelete();
     }
 
-    /** Runs the task on the bridge's thread, unless this run has ended. */
+    /** Runs the task on the bridge's thread, unless this run is closed. */
     private void runOnBridgeThread(Consumer<Transfer> task) {
         thread.execute(() -> {
             Transfer current = transfer;
@@ -393,7 +396,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     public void onRefused(List<Long> tags, String reason, boolean isRetryCheap) {
         runOnBridgeThread(activeTransfer -> {
             if (plan().ackMode() != AckMode.ON_CONFIRM) {
-                // The message has left its source, and so would all after it.
+                // The message is already acked at the source. Fail the run, or later messages would be lost too.
                 owner.onRunFailed(this, reason);
             } else if (activeTransfer.onRefused(tags)) {
                 long maxDelayNanos = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : MAX_RETRY_SECONDS);

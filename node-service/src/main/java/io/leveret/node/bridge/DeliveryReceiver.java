@@ -15,18 +15,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the deliveries of another broker, and hands them to the bridge in their order. A body is read into memory only
- * if the {@link MessagePool} has room. Otherwise it waits in the {@link Spool}, because a broker closes a connection that
- * is not read, and other bridges may share it. Any thread. Bound: the prefetch of the source.
+ * Receives the deliveries of a remote broker, and passes them to the bridge in order. A body is read into memory only
+ * if the {@link MessagePool} has capacity. Otherwise it is written to the {@link Spool}, because a broker closes a
+ * connection that is not being read, and other bridges may share that connection. Thread-safe. Bound: the prefetch of
+ * the source.
  */
 final class DeliveryReceiver implements MessagePool.Holder {
-    /** The objects around a message, and its names. */
+    /** Estimated memory overhead of a message: its wrapper objects, exchange name and routing key. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
-    /** Disk space comes free without a signal, and the waiting thread has heartbeats to send. */
+    /** Maximum wait for capacity. Freed disk space is not signalled, and the waiting thread must send heartbeats. */
     private static final long MAX_CAPACITY_WAIT_MILLIS = 100;
 
-    /** Has a permit when there may be room for a delivery that waits. */
+    /** Released when capacity may have become available for a waiting delivery. */
     private final Semaphore capacitySignal = new Semaphore(0);
 
     private final Source.Listener listener;
@@ -45,7 +46,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         this.memory = pool.share(MessagePool.Use.BRIDGES, this);
     }
 
-    /** @return null if neither memory nor spool has had room for a while */
+    /** Returns the sink for a delivery's body, or null if memory and spool are both still full after a short wait. */
     @Nullable
     BodySink receive(Delivery delivery, byte[] properties) {
         BodySink sink = tryReceive(delivery, properties);
@@ -150,7 +151,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         listener.onStarvationChanged(isStarved);
     }
 
-    /** On the bridge's thread. */
+    /** Loads spooled deliveries while memory is available. Runs on the bridge's thread. */
     private synchronized void loadSpooled() {
         try {
             for (Spool.Entry next = spooled.peek();
@@ -167,7 +168,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         }
     }
 
-    /** No later message may be handed over, because its ack would cover the missing one. */
+    /** Closes this receiver. No later message may be passed on, because its ack would also cover the missing one. */
     private void fail(IOException cause) {
         close();
         listener.onFailure("cannot buffer a message in the data directory: " + Causes.describe(cause));
@@ -177,7 +178,7 @@ final class DeliveryReceiver implements MessagePool.Holder {
         memory.release(unackedSizes.acknowledge(tag, isMultiple));
     }
 
-    /** The deliveries that the bridge has not seen yet. */
+    /** Returns the number of spooled deliveries, which have not been passed to the bridge yet. */
     synchronized int spooledCount() {
         return spooled.size();
     }

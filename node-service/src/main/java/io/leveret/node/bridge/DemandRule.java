@@ -3,19 +3,19 @@ package io.leveret.node.bridge;
 import io.leveret.node.broker.queue.QueueDemand;
 
 /**
- * Decides when a bridge that works on demand takes messages. It begins when a consumer waits at an empty queue, and pauses
- * when there is no consumer any more, or when as many messages wait as may be on their way. Pure.
+ * Decides when an on-demand bridge consumes. It starts when a consumer is waiting on an empty target queue, and pauses
+ * when no consumers are left or the ready messages reach the bridge's prefetch. Deterministic.
  */
 final class DemandRule {
     private final int pauseThreshold;
     private boolean isConsuming;
 
-    /** @param pauseThreshold so many waiting messages are enough */
+    /** @param pauseThreshold the number of ready messages at which the bridge pauses */
     DemandRule(int pauseThreshold) {
         this.pauseThreshold = pauseThreshold;
     }
 
-    /** @return whether the bridge should take messages now */
+    /** Updates the state from the target's demand, and returns whether the bridge should consume. */
     boolean update(QueueDemand demand) {
         if (isConsuming) {
             isConsuming = demand.consumers() > 0 && demand.ready() < pauseThreshold;

@@ -4,11 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How far a bridge is behind its source queue. It remembers how many messages had come by which time, and compares that
- * with how many have been moved. Lives for one run of a bridge. Pure.
+ * Tracks how far a bridge is behind its source queue. It samples how many messages had arrived at each point in time,
+ * and compares that with the number transferred. Used for one run of a bridge. Deterministic.
  */
 final class LagTracker {
-    /** At one sample a second, this is a lag of more than two hours. A longer one is shown as growing from there. */
+    /** At one sample per second, this covers over two hours. Beyond that, the reported lag keeps growing. */
     private static final int MAX_SAMPLES = 10_000;
 
     private record Sample(long atMillis, long total) {}
@@ -19,27 +19,27 @@ final class LagTracker {
     /** The time of the previous sample. */
     private long lastSampleMillis;
 
-    /** The source has delivered a message. */
+    /** Records a message delivered by the source. */
     void recordReceived() {
         received++;
     }
 
-    /** How many messages the source has delivered. */
+    /** Returns the number of messages that the source has delivered. */
     long receivedCount() {
         return received;
     }
 
-    /** The target has confirmed messages. */
+    /** Records messages confirmed by the target. */
     void recordTransferred(int count) {
         transferred += count;
     }
 
     /**
-     * The source has told how many messages wait there. Messages that it has just sent may not be here yet, so what
-     * counts for the previous sample is what is known now.
+     * Records the length of the source queue. Messages that the source has just sent may still be in flight, so the
+     * current total is attributed to the time of the previous sample.
      *
-     * @param nowMillis when the source was asked
-     * @return what was in the queue until this time has been moved, in milliseconds since 1970; 0: that is not known
+     * @param nowMillis the time at which the source was queried
+     * @return the time, in epoch milliseconds, up to which all queued messages have been transferred; 0 if unknown
      */
     long sample(long nowMillis, long backlog) {
         long total = received + backlog;
@@ -58,7 +58,7 @@ final class LagTracker {
         return caughtUpToMillis;
     }
 
-    /** The messages that are on their way. */
+    /** Returns the number of messages that were received but are not confirmed yet. */
     long inFlightCount() {
         return received - transferred;
     }

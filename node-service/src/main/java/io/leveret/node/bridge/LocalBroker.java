@@ -20,10 +20,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ends of bridges in this cluster use. They publish and consume inside this node, without a connection.
+ * Gives local sources and targets access to this node, where they publish and consume without a connection.
  *
- * @param clusterName the name of this cluster
- * @param ownerPrefix begins the ids of the owners of exclusive queues: {@code <node>/<boot>}
+ * @param clusterName supplies the name of this cluster
+ * @param ownerPrefix the prefix for the owner ids of exclusive queues: {@code <node>/<boot>}
  * @param executor an event loop
  */
 record LocalBroker(
@@ -35,7 +35,7 @@ record LocalBroker(
 
     private static final long REQUEST_TIMEOUT_SECONDS = 30;
 
-    /** The same broker for one bridge, whose tasks run on this executor. */
+    /** Returns a copy for one bridge, whose tasks run on the given executor. */
     LocalBroker withExecutor(SerialExecutor bridgeExecutor) {
         return new LocalBroker(vhosts, permissions, clusterName, ownerPrefix, bridgeExecutor);
     }
@@ -56,7 +56,7 @@ record LocalBroker(
         return vhost;
     }
 
-    /** Waits for an answer of the broker. Its refusals become the reason of the failure. */
+    /** Blocks until a broker operation completes, and converts its failure to a {@link BridgeException}. */
     static <T extends @Nullable Object> T await(CompletionStage<T> stage) throws BridgeException {
         try {
             return stage.toCompletableFuture().get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A queue or an exchange of this cluster as the source of a bridge. */
+/** A bridge source that consumes from a queue or exchange in this cluster. */
 final class LocalSource implements Source {
     private final MessagePool memory;
     private final LocalBroker broker;
@@ -35,7 +35,7 @@ final class LocalSource implements Source {
     private @Nullable BridgeSubscriber bridgeSubscriber;
     private @Nullable QueueHandle handle;
 
-    /** @param bindings the right bindings of a {@link SourceSpec.FederatedExchange} now */
+    /** @param bindings returns the currently desired bindings of a {@link SourceSpec.FederatedExchange} */
     LocalSource(
             LocalBroker broker,
             MessagePool memory,
@@ -127,13 +127,13 @@ final class LocalSource implements Source {
         }
     }
 
-    /** Owned by the event loop. */
+    /** The subscriber to the source queue. Owned by the event loop. */
     private final class BridgeSubscriber implements Subscriber, MessagePool.Holder {
         private final Listener listener;
         private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
         private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
-        /** Stands for the size of the next delivery, which the queue does not tell. */
+        /** The size of the last delivery, used as an estimate because the queue does not expose that of the next. */
         private volatile int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
         private volatile boolean isPaused;
@@ -145,7 +145,7 @@ final class LocalSource implements Source {
             this.isPaused = isPaused;
         }
 
-        /** The answer may come when the bridge has given up. */
+        /** Called when the subscription is established, which may be after the bridge has timed out and closed. */
         void onSubscribed(Subscription newSubscription) {
             subscription = newSubscription;
             if (isClosed) {
@@ -153,7 +153,7 @@ final class LocalSource implements Source {
             } else if (isPaused) {
                 newSubscription.pause();
             } else {
-                // There may have been room before the subscription was known.
+                // Memory may have become available before the subscription was established.
                 newSubscription.resume();
             }
         }

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange or a queue of this cluster as the target of a bridge. */
+/** A bridge target that publishes to an exchange or queue in this cluster. */
 final class LocalTarget implements Target {
     private static final long ALARM_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -40,7 +40,7 @@ final class LocalTarget implements Target {
     private final BridgePlan plan;
     private final BrokerAddress address;
     private final ConfirmAggregator confirms;
-    /** Without confirms a message has left its source, and its share, before the queues answer. */
+    /** Memory for publishes in flight. Without confirms, the source releases a message before the queues respond. */
     private final MessagePool.Share inFlightMemory;
 
     private final AtomicInteger inFlightCount = new AtomicInteger();
@@ -51,7 +51,7 @@ final class LocalTarget implements Target {
     private volatile @Nullable QueueHandle handle;
     private volatile boolean isBlocked;
     private volatile boolean isClosed;
-    /** The queues that have refused a message, by its tag. A retry goes only to these. */
+    /** The queues that have refused each message, by tag. A retry is sent only to those queues. */
     private final Map<Long, RoutedMessage> pendingRetries = new ConcurrentHashMap<>();
 
     LocalTarget(LocalBroker broker, MessagePool memory, BridgePlan plan, BrokerAddress address) {
@@ -59,7 +59,7 @@ final class LocalTarget implements Target {
         this.plan = plan;
         this.address = address;
         this.inFlightMemory = memory.share(MessagePool.Use.BRIDGES);
-        // The source delivers again what is not acknowledged, to the next run of this bridge.
+        // The source redelivers unacknowledged messages to the next run of this bridge.
         this.confirms = broker.vhosts().newPublisher(broker.executor(), plan.ackMode() == AckMode.ON_CONFIRM);
     }
 
@@ -122,7 +122,7 @@ final class LocalTarget implements Target {
         RoutedMessage retry = pendingRetries.remove(tag);
         RoutedMessage routed;
         try {
-            // A queue may have been deleted to be declared with more room.
+            // Route again if a queue was deleted, since it may have been redeclared with a higher limit.
             routed = retry != null && retry.queues().stream().noneMatch(QueueHandle::isDeleted)
                     ? retry
                     : route(tag, message);
@@ -133,7 +133,7 @@ final class LocalTarget implements Target {
             if (plan.targetDeclarations().steps().isEmpty()) {
                 listener().onRefused(List.of(tag), String.valueOf(e.getMessage()), true);
             } else {
-                // The next run declares what is missing.
+                // The next run declares the missing objects.
                 listener().onFailure(String.valueOf(e.getMessage()));
             }
             return;
@@ -161,7 +161,7 @@ final class LocalTarget implements Target {
                 }));
     }
 
-    /** One message may always go: its source has drawn its memory. */
+    /** One message is always allowed, because its source has already reserved memory for it. */
     @Override
     public boolean isWritable() {
         return inFlightCount.get() == 0 || inFlightMemory.fits(lastMessageBytes);
@@ -180,7 +180,7 @@ final class LocalTarget implements Target {
                 : routed;
     }
 
-    /** Blocks the bridge's thread while this node's definitions may be stale. */
+    /** Routes a message. Blocks the bridge's thread while this node's definitions may be stale. */
     private RoutedMessage admit(Message message, @Nullable QueueHandle fixedQueue) throws BridgeException {
         while (true) {
             try {
@@ -199,7 +199,7 @@ final class LocalTarget implements Target {
                 : queue.demand(consumersGoneCallback);
     }
 
-    /** Runs on the event loop until the alarm has ended. */
+    /** Polls on the event loop until the alarm clears. */
     private void pollAlarm() {
         if (isClosed) {
             return;
@@ -214,7 +214,7 @@ final class LocalTarget implements Target {
 
     private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusingQueues, boolean isRetry) {
         String targetQueue = plan.target().queue();
-        // A deleted queue confirms what it drops. A held message is then routed again, like those behind it.
+        // A deleted queue confirms the messages that it drops. Route a retried message again, like later ones.
         List<QueueHandle> failedQueues = isRetry && targetQueue == null
                 ? routed.queues().stream()
                         .filter(handle -> handle.isDeleted() || refusingQueues.contains(handle))

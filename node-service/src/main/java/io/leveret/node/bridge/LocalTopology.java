@@ -14,13 +14,13 @@ import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.broker.vhost.VirtualHost;
 import java.util.Map;
 
-/** Declarations in a vhost of this cluster, with the permissions of a user. */
+/** Declares objects in a vhost of this cluster, subject to a user's permissions. */
 final class LocalTopology implements Topology {
     private final VirtualHost vhost;
     private final PermissionChecker checker;
     private final String owner;
 
-    /** @param owner of exclusive queues */
+    /** @param owner the owner id for exclusive queues */
     LocalTopology(VirtualHost vhost, PermissionChecker checker, String owner) {
         this.vhost = vhost;
         this.checker = checker;
@@ -35,7 +35,7 @@ final class LocalTopology implements Topology {
         return new ExchangeName(vhost.name(), name);
     }
 
-    /** A check of permissions comes first, and its refusal is the reason of the failure. */
+    /** Runs a permission check, and converts a refusal to a {@link BridgeException}. */
     private static void checkPermission(Runnable permissionCheck) throws BridgeException {
         try {
             permissionCheck.run();
@@ -65,7 +65,7 @@ final class LocalTopology implements Topology {
         }
     }
 
-    /** A dead-letter exchange among the arguments takes permissions, too. */
+    /** Declares a queue. A dead-letter exchange in its arguments requires additional permissions. */
     private void declare(QueueDeclaration declaration) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
         checkPermission(

@@ -20,10 +20,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ends of one bridge, in this cluster or at another broker.
+ * Creates the local or remote source and target of one bridge.
  *
- *
- * @param transferCounter of the messages that all bridges of this node have moved
+ * @param transferCounter counts the messages that all bridges of this node have transferred
  */
 record NodeBridgeContext(
         LocalBroker broker,

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats blocking work, with pauses that are long beside its duration. Any thread. */
+/** Runs a blocking task periodically, with pauses that are several times as long as the task. Thread-safe. */
 public final class PeriodicTaskRunner {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -32,12 +32,12 @@ public final class PeriodicTaskRunner {
         this.nextRunNanos = clock.nanoTime();
     }
 
-    /** @param newTask returns what it could not do, one sentence each */
+    /** Sets the task to run, which returns one message for each error. */
     public void setTask(Supplier<List<String>> newTask) {
         task = newTask;
     }
 
-    /** @param isEnabled asked on the executor of the timers before each round */
+    /** @param isEnabled evaluated on the timer executor before each run */
     void start(BooleanSupplier isEnabled) {
         timers.schedule(
                 () -> {
@@ -54,7 +54,7 @@ public final class PeriodicTaskRunner {
                 MIN_PAUSE_NANOS);
     }
 
-    /** Runs a round on the calling thread, after the one that is under way. */
+    /** Runs the task on the calling thread, after any run that is in progress. */
     public synchronized List<String> runNow() {
         long startNanos = clock.nanoTime();
         errors = task.get();
@@ -63,7 +63,7 @@ public final class PeriodicTaskRunner {
         return errors;
     }
 
-    /** What the last round could not do. */
+    /** Returns the errors of the last run. */
     public List<String> errors() {
         return errors;
     }

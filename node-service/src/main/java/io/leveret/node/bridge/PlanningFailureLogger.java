@@ -6,14 +6,14 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs each failure to plan a bridge once, although plans are made again with every change. One thread. */
+/** Logs each planning failure only once, although bridges are replanned on every change. Not thread-safe. */
 final class PlanningFailureLogger {
     private static final Logger LOG = LoggerFactory.getLogger(PlanningFailureLogger.class);
 
-    /** One invalid definition can concern every queue. */
+    /** Maximum number of failures logged per pass, since one invalid definition can affect every queue. */
     private static final int MAX_LOGGED_FAILURES = 10;
 
-    /** The reasons of the last plans. */
+    /** The failure reasons from the previous planning pass. */
     private Map<Plans.Subject, String> previousReasons = Map.of();
 
     void logNewFailures(Plans plans) {

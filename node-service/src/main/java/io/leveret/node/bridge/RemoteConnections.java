@@ -16,11 +16,11 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to other brokers. Ends with the same address and connection name share them, because a migration has
- * thousands of ends. Any thread; opening a connection blocks.
+ * A pool of connections to remote brokers. Sources and targets with the same address and connection name share
+ * connections, because a migration has thousands of them. Thread-safe; opening a connection blocks.
  */
 public final class RemoteConnections {
-    /** Each end has a channel, and another one for a moment when it declares something. */
+    /** Each source or target uses one channel, and briefly a second one for declarations. */
     private static final int CHANNELS_PER_LEASE = 2;
 
     private final int maxMessageBytes;
@@ -34,15 +34,15 @@ public final class RemoteConnections {
 
     private record Key(BrokerAddress address, String name) {}
 
-    /** By this, another broker's list of connections can be told from this node's own. */
+    /** Identifies one of this node's connections in a remote broker's connection list. */
     public record Endpoint(String vhost, String user, int port) {}
 
-    /** A connection that is open, or is being opened by the first that wants it. Guarded by {@link #acquire}. */
+    /** A connection that is open, or is being opened by its first user. Guarded by {@link #acquire}. */
     private static final class SharedConnection {
         final Key key;
         final ClientSettings settings;
         final CompletableFuture<ClientConnection> connection = new CompletableFuture<>();
-        /** The ends that use it, or wait for it. */
+        /** Number of sources and targets that use this connection or are waiting for it. */
         int referenceCount;
 
         int leaseCount;
@@ -57,7 +57,7 @@ public final class RemoteConnections {
             return connection.isCompletedExceptionally() ? null : connection.getNow(null);
         }
 
-        /** The limit of channels is known only after the handshake. */
+        /** Returns whether another lease may fit. The channel limit is only known after the handshake. */
         boolean mayHaveCapacity() {
             ClientConnection established = connectionOrNull();
             return established == null
@@ -66,7 +66,7 @@ public final class RemoteConnections {
         }
     }
 
-    /** A part of a connection. */
+    /** The right to use a shared connection. */
     final class Lease implements AutoCloseable {
         private final SharedConnection shared;
         private final ClientConnection connection;
@@ -80,7 +80,7 @@ public final class RemoteConnections {
             return connection;
         }
 
-        /** Closes the connection if nobody shares it. The channels must be closed before. */
+        /** Releases the lease, and closes the connection if it was the last. Close the channels first. */
         @Override
         public void close() {
             synchronized (connectionsByKey) {
@@ -90,7 +90,7 @@ public final class RemoteConnections {
         }
     }
 
-    /** @param name what the other broker shows as the name of the connection */
+    /** @param name the connection name that the remote broker displays */
     Lease acquire(BrokerAddress address, String name) throws BridgeException {
         Key key = new Key(address, name);
         while (true) {
@@ -98,7 +98,7 @@ public final class RemoteConnections {
             try {
                 ClientConnection connection = await(shared.connection);
                 synchronized (connectionsByKey) {
-                    // A connection that has broken is not tried again here: its channels say why.
+                    // A broken connection is returned rather than retried, so that opening a channel reports the cause.
                     if (shared.mayHaveCapacity() || !connection.isOpen()) {
                         shared.leaseCount++;
                         return new Lease(shared, connection);
@@ -130,7 +130,7 @@ public final class RemoteConnections {
         } catch (ClientException e) {
             shared.connection.completeExceptionally(e);
         } finally {
-            // After an error those that share it must not wait for ever.
+            // Do not leave other users waiting forever after an unexpected error. No effect if already complete.
             shared.connection.completeExceptionally(
                     new IllegalStateException("unexpected error while connecting: see the node's log"));
         }
@@ -174,7 +174,7 @@ public final class RemoteConnections {
         }
     }
 
-    /** The open connections whose names begin with this. */
+    /** Returns the open connections whose names start with the given prefix. */
     public List<Endpoint> endpoints(String namePrefix) {
         List<Endpoint> endpoints = new ArrayList<>();
         synchronized (connectionsByKey) {

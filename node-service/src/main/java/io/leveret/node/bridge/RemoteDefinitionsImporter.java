@@ -4,13 +4,13 @@ import io.leveret.model.VhostName;
 import io.leveret.node.bridge.plan.ApiAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the definitions of another cluster to this one. */
+/** Imports the definitions of another cluster into this one. */
 @FunctionalInterface
 public interface RemoteDefinitionsImporter {
     /**
-     * Creates here what a vhost has there. Blocks.
+     * Creates the definitions of a remote vhost in this cluster. Blocking.
      *
-     * @return why that failed; null when all is here
+     * @return the failure reason, or null if everything was imported
      */
     @Nullable
     String importDefinitions(ApiAddress api, VhostName vhost);

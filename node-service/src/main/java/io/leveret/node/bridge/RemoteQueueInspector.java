@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the queues of another broker for their lengths by AMQP, which needs no statistics there. Blocks. One thread. */
+/**
+ * Queries the lengths of a remote broker's queues over AMQP, which works even if its statistics are disabled. Blocking.
+ * Not thread-safe.
+ */
 public final class RemoteQueueInspector implements AutoCloseable {
-    /** Requests that are under way together. A refusal closes the channel, and those after it are sent again. */
+    /** Number of pipelined requests. A refusal closes the channel, so the requests after it are resent. */
     private static final int BATCH_SIZE = 100;
 
     /**
-     * @param ready without unacknowledged messages; null when it is unknown
-     * @param error why it is unknown
+     * @param ready the number of ready messages, excluding unacknowledged ones; null if unknown
+     * @param error the reason why the length is unknown
      */
     public record QueueLength(
             @Nullable Long ready, int consumers, @Nullable String error) {
@@ -40,7 +43,7 @@ public final class RemoteQueueInspector implements AutoCloseable {
         this.lease = lease;
     }
 
-    /** Connects to the first address that answers. */
+    /** Connects to the first reachable address. */
     public static RemoteQueueInspector open(
             RemoteConnections connections, List<BrokerAddress> addresses, String connectionName)
             throws BridgeException {
@@ -62,7 +65,7 @@ public final class RemoteQueueInspector implements AutoCloseable {
         return channel;
     }
 
-    /** The lengths of these queues. One that does not answer has an unknown length. */
+    /** Returns the lengths of the given queues. The length is unknown for a queue whose request fails. */
     public Map<String, QueueLength> lengths(List<String> queues) throws BridgeException {
         Map<String, QueueLength> lengths = new HashMap<>();
         for (int index = 0; index < queues.size(); ) {
@@ -92,8 +95,8 @@ public final class RemoteQueueInspector implements AutoCloseable {
     }
 
     /**
-     * Asks a quorum queue for a message, because RabbitMQ gives its length as 0 when it is slow or has no majority. A
-     * message that comes is requeued.
+     * Verifies with basic.get that a quorum queue is empty, because RabbitMQ reports a length of 0 when the queue is
+     * slow or has no majority. A fetched message is requeued.
      */
     public QueueLength confirmEmpty(String queue) {
         try {
@@ -104,7 +107,7 @@ public final class RemoteQueueInspector implements AutoCloseable {
             }
             return QueueLength.EMPTY;
         } catch (ClientException e) {
-            // A queue with a single active consumer has no basic.get. To say so, it must have a leader.
+            // A queue with a single active consumer rejects basic.get, but that response proves that it has a leader.
             return e.hasReplyCode(ReplyCode.RESOURCE_LOCKED) ? QueueLength.EMPTY : QueueLength.unknown(e.reason());
         }
     }

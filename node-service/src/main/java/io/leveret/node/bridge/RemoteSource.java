@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A queue or an exchange of another broker as the source of a bridge. */
+/** A bridge source that consumes from a queue or exchange of a remote broker. */
 final class RemoteSource implements Source {
     private final RemoteConnections connections;
     private final BridgePlan plan;
@@ -37,7 +37,7 @@ final class RemoteSource implements Source {
     private SourceQueue queue = new SourceQueue("", null);
     private @Nullable String consumerTag;
 
-    /** @param bindings the right bindings of a {@link SourceSpec.FederatedExchange} now */
+    /** @param bindings returns the currently desired bindings of a {@link SourceSpec.FederatedExchange} */
     RemoteSource(
             RemoteConnections connections,
             MessagePool memory,
@@ -155,7 +155,7 @@ final class RemoteSource implements Source {
         void run() throws ClientException, BridgeException;
     }
 
-    /** A failure ends this source. */
+    /** Runs the step, and reports a failure to the listener, which ends this source. */
     private void runOrFail(Step step) {
         try {
             step.run();
@@ -195,7 +195,7 @@ final class RemoteSource implements Source {
         });
     }
 
-    /** Only a new consumer gets a new prefetch. */
+    /** Adjusts the prefetch. It only applies to new consumers, so the consumer is replaced. */
     private void adjustPrefetch(String currentTag) throws ClientException {
         int newPrefetch = adaptivePrefetch.computePrefetch(prefetch, memory.fairShareBytes(MessagePool.Use.BRIDGES));
         if (newPrefetch != prefetch) {
@@ -206,8 +206,9 @@ final class RemoteSource implements Source {
     }
 
     /**
-     * Whether the queue is known not to mind. A stream would start the new consumer at another offset, an auto-delete queue
-     * would be deleted, and a single active consumer would lose its turn. AMQP does not tell what somebody else's queue is.
+     * Returns whether the consumer can safely be replaced. A stream would start the new consumer at another offset, an
+     * auto-delete queue would be deleted, and a single active consumer would lose its turn. AMQP does not reveal these
+     * properties for a queue that someone else has declared.
      */
     private static boolean mayReplaceConsumer(BridgePlan plan) {
         SourceSpec spec = plan.source().spec();
@@ -229,7 +230,7 @@ final class RemoteSource implements Source {
 
     @Override
     public void close() {
-        // First, because the connection may wait for room, and must be read for the channel to close.
+        // Close the receiver first: it may be blocking the connection's reader, which is needed to close the channel.
         if (receiver != null) {
             receiver.close();
         }

@@ -26,11 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** An exchange or a queue of another broker as the target of a bridge. */
+/** A bridge target that publishes to an exchange or queue of a remote broker. */
 final class RemoteTarget implements Target {
     private static final QueueDemand CONSTANT_DEMAND = new QueueDemand(0, 1, true);
 
-    /** Without confirms, what waits for the socket has left its source. With them, the memory pool bounds it. */
+    /**
+     * Limit on bytes waiting for the socket without confirms, when the source has already released them. With confirms,
+     * the memory pool is the bound.
+     */
     private static final long MAX_UNSENT_BYTES = 64 << 10;
 
     private final RemoteConnections connections;
@@ -47,7 +50,7 @@ final class RemoteTarget implements Target {
 
     @Override
     public void open(Listener listener) throws BridgeException {
-        // RabbitMQ reads nothing from a blocked connection, not even acks. So publishers have their own.
+        // RabbitMQ stops reading a blocked connection, including its acks, so publishers use a separate one.
         RemoteConnections.Lease newLease = connections.acquire(address, plan.connectionName() + " (publisher)");
         lease = newLease;
         try {
@@ -79,7 +82,7 @@ final class RemoteTarget implements Target {
         private final Target.Listener listener;
         private final ClientChannel channel;
         private final boolean usesConfirms = plan.ackMode() == AckMode.ON_CONFIRM;
-        /** The tags at the source, by the numbers of the publishes. Guarded by this. */
+        /** Maps publish sequence numbers to source delivery tags. Guarded by this. */
         private final NavigableMap<Long, Long> unconfirmed = new TreeMap<>();
 
         private long lastSequenceNumber;
@@ -95,7 +98,7 @@ final class RemoteTarget implements Target {
 
         void publish(long tag, Message message) {
             if (message.header().length > channel.maxPropertyBytes()) {
-                // The other broker would close the connection, with all its channels.
+                // Sending it would make the remote broker close the connection, with all its channels.
                 listener.onRefused(
                         List.of(tag), "the properties of a message exceed the remote broker's frame_max", false);
             } else if (!usesConfirms || trackPublish(tag)) {
@@ -103,7 +106,7 @@ final class RemoteTarget implements Target {
             }
         }
 
-        /** @return false if the channel has ended, and the publish is refused */
+        /** Registers a publish as unconfirmed. If the channel is closed, refuses it instead and returns false. */
         private synchronized boolean trackPublish(long tag) {
             if (closeReason == null) {
                 unconfirmed.put(++lastSequenceNumber, tag);
@@ -144,14 +147,14 @@ final class RemoteTarget implements Target {
             listener.onBlockedChanged(isBlocked);
         }
 
-        /** A broker refuses a message that is too large, or not permitted, by closing the channel. */
+        /** A broker refuses an oversized or unauthorized message by closing the channel. */
         @Override
         public synchronized void onChannelClosed(ClientException reason) {
             closeReason = reason.reason();
             boolean isDeclaredByNextRun = reason.hasReplyCode(ReplyCode.NOT_FOUND)
                     && !plan.targetDeclarations().steps().isEmpty();
             if (reason.isChannelError() && !unconfirmed.isEmpty() && !isDeclaredByNextRun) {
-                // This channel no longer hears when an alarm ends.
+                // A closed channel is not notified when the alarm clears, so unblock now.
                 listener.onBlockedChanged(false);
                 listener.onRefused(removeUnconfirmed(lastSequenceNumber, true), reason.reason(), false);
             } else {
@@ -167,7 +170,7 @@ final class RemoteTarget implements Target {
     @Override
     public void publish(long tag, Message message, boolean isPossibleDuplicate) {
         PublishChannel current = Objects.requireNonNull(publishChannel, "not open");
-        // Only a retry reopens the channel, so that later messages do not pass the refused ones.
+        // Only a retry reopens the channel, so that later messages cannot overtake the refused ones.
         if (isPossibleDuplicate && current.isClosed()) {
             try {
                 current = new PublishChannel(Objects.requireNonNull(lease).connection(), current.listener);
@@ -195,7 +198,7 @@ final class RemoteTarget implements Target {
         return current == null ? 0 : current.channel.unsentBytes();
     }
 
-    /** The other broker does not say whether its consumers have room, so the number of consumers stands for it. */
+    /** A remote broker does not report whether its consumers have capacity, so any consumer counts as demand. */
     @Override
     public CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback) {
         PublishChannel current = publishChannel;

@@ -19,11 +19,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declarations at another broker. They have a channel of their own for each call, because the other broker closes it when
- * it refuses. One thread.
+ * Declares objects at a remote broker. Each call uses a new channel, because the broker closes the channel on a
+ * refusal. Not thread-safe.
  */
 final class RemoteTopology implements Topology {
-    /** RabbitMQ says "not found" of a queue that it cannot reach, too. */
+    /** Matches the "not found" errors that RabbitMQ returns for a queue that exists but is unreachable. */
     private static final Pattern UNREACHABLE =
             Pattern.compile("(is down or inaccessible|failed to restart|stopped by supervisor|due to timeout)$");
 
@@ -37,7 +37,7 @@ final class RemoteTopology implements Topology {
         return new QueueMethod.Declare(queue, true, false, false, false, false, toTable(Map.of()));
     }
 
-    /** Whether the refusal says that an object does not exist. */
+    /** Returns whether the refusal means that the object does not exist. */
     static boolean isNotFound(ClientException refusal) {
         return refusal.hasReplyCode(ReplyCode.NOT_FOUND)
                 && !UNREACHABLE.matcher(refusal.reason()).find();
@@ -92,7 +92,7 @@ final class RemoteTopology implements Topology {
         }
     }
 
-    /** The queue ends with the connection. */
+    /** The queue is deleted when the connection closes. */
     @Override
     public String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException {
         Method response = call(new QueueMethod.Declare("", false, false, true, false, false, toTable(arguments)));

@@ -3,57 +3,57 @@ package io.leveret.node.bridge;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.SourceMessage;
 
-/** Where a running bridge takes messages. All methods are called on the bridge's thread, and may block. */
+/** The consuming side of a running bridge. All methods are called on the bridge's thread, and may block. */
 interface Source {
-    /** Hears of messages, on any thread. */
+    /** Receives a source's messages and events. May be called from any thread. */
     interface Listener {
         void onMessage(SourceMessage message);
 
-        /** A delivery that this node cannot take. It stays at the source, and so do all after it. */
+        /** Called for a delivery that this node cannot accept. It stays at the source, as do all later ones. */
         void onUndeliverable(long tag, String reason);
 
-        /** Other bridges hold all memory, so no message can be taken (true), or no longer. */
+        /** Called with true when other bridges hold all the memory, and with false when memory is available again. */
         void onStarvationChanged(boolean isStarved);
 
         /** Runs the task on the bridge's thread, unless the source is closed by then. */
         void runLater(Runnable task);
 
-        /** No further message will come. */
+        /** Called when the source has failed, and will deliver no more messages. */
         void onFailure(String reason);
     }
 
     /**
-     * What was found at the source.
+     * The state of the source when it was opened.
      *
-     * @param messageCount how many messages the queue had
-     * @param clusterName the name that the broker gives itself; empty when it gives none
+     * @param messageCount the number of messages in the queue
+     * @param clusterName the cluster name that the broker reports; empty if it reports none
      */
     record OpenResult(long messageCount, String clusterName) {}
 
     /**
-     * Prepares the source, and begins to deliver unless it is paused. Leaves nothing open when it fails.
+     * Declares the source, and starts delivering unless paused. Releases all resources if it fails.
      *
-     * @param isPaused deliveries begin with {@link #setPaused}
+     * @param isPaused whether deliveries wait until they are resumed with {@link #setPaused}
      */
     OpenResult open(Listener listener, boolean isPaused) throws BridgeException;
 
-    /** How many messages wait in the queue, without those that are delivered. */
+    /** Returns the number of ready messages in the queue, excluding those already delivered. */
     long readyCount() throws BridgeException;
 
-    /** How many messages are delivered, but wait for memory before the listener hears of them. */
+    /** Returns the number of delivered messages that are waiting for memory before being passed to the listener. */
     default int spooledCount() {
         return 0;
     }
 
-    /** Stops or continues deliveries. Those that are on their way still come. */
+    /** Pauses or resumes deliveries. Those already in flight still arrive. */
     void setPaused(boolean isPaused);
 
-    /** @param isMultiple all earlier messages are acknowledged, too */
+    /** @param isMultiple whether all earlier messages are acknowledged as well */
     void acknowledge(long tag, boolean isMultiple);
 
-    /** The definitions of this cluster have changed, and perhaps the bindings that the source should have. */
+    /** Updates the source's bindings after this cluster's definitions have changed. */
     void refreshBindings();
 
-    /** The messages that are not acknowledged return to the queue. */
+    /** Closes the source. Unacknowledged messages are requeued. */
     void close();
 }

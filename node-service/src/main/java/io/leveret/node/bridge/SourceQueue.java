@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bindingSync null unless the source is a {@link SourceSpec.FederatedExchange}
  */
 record SourceQueue(String name, @Nullable UpstreamBindingSync bindingSync) {
-    /** @param bindings the right bindings of a copy now, for the suffix of a relay */
+    /** @param bindings returns the currently desired upstream bindings for the relay with a given suffix */
     static SourceQueue declare(Topology topology, BridgePlan plan, Function<String, Set<UpstreamBinding>> bindings)
             throws BridgeException {
         String lastDeclaredQueue = plan.sourceDeclarations().declare(topology);

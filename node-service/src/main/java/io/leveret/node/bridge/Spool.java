@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Temporary files for the deliveries of other brokers that do not fit into memory, one for each. They are never fsynced
- * or recovered, because their sources still have the messages. Any thread. Bound: a tenth of the free disk space.
+ * Stores remote deliveries that do not fit into memory, in one temporary file each. The files are never fsynced or
+ * recovered, because the sources still have the messages. Thread-safe. Bound: a tenth of the free disk space.
  */
 final class Spool {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
@@ -29,13 +29,12 @@ final class Spool {
     /** Guarded by this. */
     private long reservedBytes;
 
-    /** @param dataDirectory the data directory */
     Spool(Path dataDirectory) {
         this.dataDirectory = dataDirectory;
         this.directory = dataDirectory.resolve("spool");
     }
 
-    /** Deletes what an earlier process has left. */
+    /** Deletes the files that an earlier process left behind. */
     void clear() {
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -54,7 +53,7 @@ final class Spool {
         }
     }
 
-    /** @return null while the spool is full */
+    /** Creates an entry for a delivery, or returns null if the spool is full. */
     @Nullable
     Entry open(Delivery delivery, int propertyBytes) throws IOException {
         long bytes = (long) BLOCK_BYTES + propertyBytes + delivery.bodyBytes();
@@ -80,7 +79,7 @@ final class Spool {
         reservedBytes -= bytes;
     }
 
-    /** The properties and the body of one delivery. One thread at a time. */
+    /** The spooled properties and body of one delivery. Not thread-safe. */
     final class Entry {
         final Delivery delivery;
         final int propertyBytes;
@@ -103,7 +102,7 @@ final class Spool {
         Message read() throws IOException {
             byte[] properties = new byte[propertyBytes];
             byte[] body = new byte[delivery.bodyBytes()];
-            // A channel would keep a direct buffer of the body's size for this thread.
+            // Use a stream, because a FileChannel would cache a direct buffer of the body's size for this thread.
             try (DataInputStream in = new DataInputStream(new FileInputStream(file.toFile()))) {
                 in.readFully(properties);
                 in.readFully(body);
@@ -111,7 +110,7 @@ final class Spool {
             return delivery.toMessage(properties, body);
         }
 
-        /** Called once. */
+        /** Deletes the file and releases its space. Must be called only once. */
         void delete() {
             Spool.delete(file);
             release(bytes);

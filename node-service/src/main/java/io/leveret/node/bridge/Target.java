@@ -7,57 +7,60 @@ import io.leveret.node.broker.queue.QueueHandle;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Where a running bridge publishes. All methods are called on the bridge's thread, and may block. */
+/** The publishing side of a running bridge. All methods are called on the bridge's thread, and may block. */
 interface Target {
-    /** Hears of publishes, on any thread. */
+    /** Receives the results of publishes and other events of a target. May be called from any thread. */
     interface Listener {
-        /** @param tags as given to {@link Target#publish} */
+        /** Called when messages are confirmed, with the tags that were passed to {@link Target#publish}. */
         void onConfirmed(List<Long> tags);
 
         /**
-         * The target has not promised to keep these messages, although it may have some.
+         * Called when messages are refused. The target may still have stored some of them.
          *
-         * @param isRetryCheap whether another attempt costs little, and gives no other queue a duplicate
+         * @param isRetryCheap whether a retry is inexpensive, and causes no duplicates in other queues
          */
         void onRefused(List<Long> tags, String reason, boolean isRetryCheap);
 
-        /** No queue gets a message. Its confirm follows. */
+        /** Called when a message was routed to no queue. Its confirm follows. */
         void onUnroutable();
 
         /**
-         * No queue of this cluster gets this message. Called on the bridge's thread.
+         * Called on the bridge's thread when a message is unroutable in this cluster, to import the source's
+         * definitions.
          *
-         * @return whether new definitions have come since, which may have its queue
+         * @return whether newer definitions were imported, which may contain the message's queue
          */
         boolean refreshDefinitionsFor(long tag);
 
-        /** The broker accepts no publishes now (true), or accepts them again. */
+        /** Called with true when the broker blocks publishes, and with false when it unblocks them. */
         void onBlockedChanged(boolean isBlocked);
 
-        /** The target has caught up: see {@link Target#isWritable}. */
+        /** Called when the target has caught up: see {@link Target#isWritable}. */
         void onWritable();
 
-        /** Publishes can no longer be confirmed. */
+        /** Called when the target has failed, and can no longer confirm publishes. */
         void onFailure(String reason);
     }
 
-    /** Leaves nothing open when it fails. */
+    /** Opens the target. Releases all resources if it fails. */
     void open(Listener listener) throws BridgeException;
 
     /**
-     * @param tag of the message at its source; a retry has the same
-     * @param isPossibleDuplicate the target may have the message already
+     * @param tag the message's delivery tag at its source, which stays the same for a retry
+     * @param isPossibleDuplicate whether the target may already have the message
      */
     void publish(long tag, Message message, boolean isPossibleDuplicate);
 
-    /** For a bridge without confirms: whether it may publish more. After false, {@link Listener#onWritable} follows. */
+    /**
+     * Returns whether a bridge without confirms may publish more. If not, {@link Listener#onWritable} is called later.
+     */
     boolean isWritable();
 
-    /** Whether publishes wait to be written to another broker. */
+    /** Returns whether any publishes are still waiting to be written to a remote broker. */
     boolean hasUnsent();
 
     /**
-     * Whether the consumers of the target queue wait for messages. Does not block, and may be called on any thread.
+     * Queries whether the target queue's consumers are waiting for messages. Non-blocking and thread-safe.
      *
      * @param consumersGoneCallback see {@link QueueHandle#demand}
      */

@@ -7,30 +7,33 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Decides which message is published when, and when it is acknowledged at its source. It lives for one run of a bridge:
- * after a failure the source delivers again what was not acknowledged. A refused message is held and published again,
- * because each requeue counts against the delivery limit of a quorum queue. Pure.
+ * Decides when each message is published, and when it is acknowledged at its source. An instance serves one run of a
+ * bridge: after a failure, the source redelivers the unacknowledged messages. A refused message is held and republished
+ * rather than requeued, because each requeue counts against the delivery limit of a quorum queue. Deterministic.
  *
- * <p>Bound: the source has at most its prefetch of messages unacknowledged, and each is here once.
+ * <p>Bound: the source's prefetch, since each unacknowledged message is held at most once.
  */
 final class Transfer {
-    /** After a refusal so many messages go one at a time, so that none passes one that is refused again. */
+    /** Number of messages published one at a time after a refusal, so that none overtakes one that is refused again. */
     static final int SERIAL_PUBLISHES_AFTER_REFUSAL = 100;
 
-    /** Does what this class decides. */
+    /** Performs the publishes and acks on behalf of the transfer. */
     interface Actions {
-        /** After false, {@link Transfer#publishPending} is called when the target has caught up. */
+        /**
+         * Returns whether the target accepts more. If not, {@link Transfer#publishPending} is called once it has caught
+         * up.
+         */
         boolean isWritable();
 
         void publish(SourceMessage message);
 
-        /** @param isMultiple all earlier messages are acknowledged, too */
+        /** @param isMultiple whether all earlier messages are acknowledged as well */
         void acknowledge(long tag, boolean isMultiple);
     }
 
     private final AckMode mode;
     private final Actions actions;
-    /** By their tags, like the unconfirmed ones. So refused messages come first. */
+    /** Messages waiting to be published, ordered by tag so that refused messages are retried first. */
     private final NavigableMap<Long, SourceMessage> waiting = new TreeMap<>();
 
     private final NavigableMap<Long, SourceMessage> unconfirmed = new TreeMap<>();
@@ -42,20 +45,20 @@ final class Transfer {
     private boolean isBlocked;
     private boolean isAwaitingRetry;
 
-    /** @param remaining after so many messages the transfer is complete; negative: never */
+    /** @param remaining the number of messages after which the transfer is complete; negative for no limit */
     Transfer(AckMode mode, long remaining, Actions actions) {
         this.mode = mode;
         this.remaining = remaining;
         this.actions = actions;
     }
 
-    /** The source has delivered a message. */
+    /** Called when the source has delivered a message. */
     void onMessage(SourceMessage message) {
         waiting.put(message.tag(), message);
         publishPending();
     }
 
-    /** The source has delivered a message that cannot be published. No later one passes it. */
+    /** Called for a delivery that cannot be published. No later message may overtake it. */
     void onUndeliverable(long tag) {
         stuckTag = Math.min(stuckTag, tag);
     }
@@ -64,13 +67,13 @@ final class Transfer {
         return stuckTag != Long.MAX_VALUE;
     }
 
-    /** The target accepts no publishes now (true), or accepts them again. */
+    /** Called with true when the target blocks publishes, and with false when it unblocks them. */
     void setBlocked(boolean blocked) {
         isBlocked = blocked;
         publishPending();
     }
 
-    /** Publishes what may be published now. */
+    /** Publishes as many waiting messages as currently allowed. */
     void publishPending() {
         while (!isBlocked
                 && !isAwaitingRetry
@@ -102,13 +105,13 @@ final class Transfer {
         }
     }
 
-    /** @return how many of these were unconfirmed */
+    /** Acknowledges confirmed messages at the source, and returns how many of the tags were still unconfirmed. */
     int onConfirmed(List<Long> tags) {
         List<Long> confirmedTags =
                 tags.stream().filter(unconfirmed::containsKey).toList();
         confirmedTags.forEach(unconfirmed::remove);
         long oldestHeldTag = Math.min(firstTag(waiting), firstTag(unconfirmed));
-        // One frame stands for all that are older than every message still here.
+        // A single multiple-ack covers all tags below the oldest message that is still held.
         confirmedTags.stream()
                 .filter(tag -> tag < oldestHeldTag)
                 .reduce(Math::max)
@@ -124,9 +127,9 @@ final class Transfer {
     }
 
     /**
-     * Holds these messages. Nothing is published until {@link #retry}.
+     * Holds the refused messages, and suspends publishing until {@link #retry}.
      *
-     * @return whether that begins now
+     * @return whether this call started the suspension, so that the caller must schedule the retry
      */
     boolean onRefused(List<Long> tags) {
         boolean wasAwaitingRetry = isAwaitingRetry;
@@ -146,22 +149,22 @@ final class Transfer {
         publishPending();
     }
 
-    /** Whether a refused message waits for its retry. */
+    /** Returns whether a refused message is waiting for its retry. */
     boolean isAwaitingRetry() {
         return isAwaitingRetry;
     }
 
-    /** The messages that the source has delivered, and still has. */
+    /** Returns the number of messages that the source has delivered and that are still unacknowledged. */
     int unackedCount() {
         return waiting.size() + unconfirmed.size() + (isStuck() ? 1 : 0);
     }
 
-    /** Whether the last message of a limited transfer is published and confirmed. */
+    /** Returns whether the last message of a limited transfer has been published and confirmed. */
     boolean isComplete() {
         return remaining == 0 && unconfirmed.isEmpty() && firstTag(waiting) > lastPublishedTag;
     }
 
-    /** How many messages this run has published, without retries. */
+    /** Returns the number of messages that this run has published, excluding retries. */
     long publishedCount() {
         return publishedCount;
     }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The sizes of the deliveries that a source has not acknowledged, by their tags. One thread. */
+/** Tracks the sizes of a source's unacknowledged deliveries, by delivery tag. Not thread-safe. */
 final class UnackedSizeTracker {
     private final NavigableMap<Long, Long> sizes = new TreeMap<>();
 
@@ -12,7 +12,7 @@ final class UnackedSizeTracker {
         sizes.put(tag, bytes);
     }
 
-    /** @return the bytes that this frees */
+    /** Removes the acknowledged deliveries, and returns their total size in bytes. */
     long acknowledge(long tag, boolean isMultiple) {
         Map<Long, Long> acknowledged = sizes.subMap(isMultiple ? 0 : tag, true, tag, true);
         long bytes = acknowledged.values().stream().mapToLong(Long::longValue).sum();

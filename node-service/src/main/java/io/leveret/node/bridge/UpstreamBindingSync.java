@@ -11,16 +11,17 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Keeps the queue of a {@link SourceSpec.FederatedExchange} bound as the exchange of this cluster is. AMQP cannot list bindings, so a bridge
- * that starts does not know which ones there are. It makes a new relay exchange with the right bindings, binds the queue to
- * it, and deletes the relay of the last run with all its bindings.
+ * Keeps the bindings of the upstream queue of a {@link SourceSpec.FederatedExchange} in sync with those of the local
+ * exchange. AMQP cannot list bindings, so a starting bridge cannot find out which ones exist. Instead it declares a new
+ * relay exchange with the desired bindings, binds the queue to it, and deletes the previous run's relay together with
+ * its bindings.
  *
  * <pre>
  * exchange ──the bindings──► relay "queue A", "queue B" or "queue C" ──► queue
  * </pre>
  */
 final class UpstreamBindingSync {
-    /** After a failure there may be two relays. */
+    /** Three suffixes are needed, because a failure may leave two relays behind. */
     private static final List<String> SUFFIXES = List.of("A", "B", "C");
 
     private static final Map<String, Object> RELAY_ARGUMENTS = Map.of("x-internal-purpose", "federation");
@@ -32,7 +33,7 @@ final class UpstreamBindingSync {
     private final Set<UpstreamBinding> currentBindings = new HashSet<>();
     private String suffix = "";
 
-    /** @param desiredBindings the right bindings now, for a relay with this suffix */
+    /** @param desiredBindings returns the currently desired bindings for the relay with a given suffix */
     UpstreamBindingSync(
             Topology topology,
             SourceSpec.FederatedExchange spec,
@@ -47,8 +48,8 @@ final class UpstreamBindingSync {
     }
 
     /**
-     * Declares and binds the queue. For a moment there are two relays. A message that comes through both is in the queue once,
-     * because a broker puts it into each queue only once.
+     * Declares and binds the queue. The old and the new relay briefly coexist, but this causes no duplicates, because a
+     * broker routes a message to each queue only once.
      */
     void open() throws BridgeException {
         if (!topology.hasExchange(spec.exchange())) {
@@ -77,7 +78,7 @@ final class UpstreamBindingSync {
         return oldest;
     }
 
-    /** Adds and removes bindings as the exchange of this cluster has changed. */
+    /** Adds and removes upstream bindings to match the local exchange. */
     void refresh() throws BridgeException {
         Set<UpstreamBinding> desired = desiredBindings.apply(suffix);
         for (UpstreamBinding binding : desired) {
@@ -93,7 +94,7 @@ final class UpstreamBindingSync {
         }
     }
 
-    /** Nothing is left of the copy. */
+    /** Deletes the relays and the queue. */
     void delete() throws BridgeException {
         for (String relaySuffix : SUFFIXES) {
             topology.deleteExchange(relayName(relaySuffix));

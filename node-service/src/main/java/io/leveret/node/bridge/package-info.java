@@ -1,5 +1,5 @@
 /**
- * Bridges: each takes messages from a queue or an exchange of one broker, and gives them to another broker. Shovels,
+ * Bridges, which consume messages from a queue or exchange of one broker and publish them to another. Shovels,
  * federation links and migrations are bridges. Start with {@link io.leveret.node.bridge.BridgeManager}, then
  * {@link io.leveret.node.bridge.Bridge}.
  */

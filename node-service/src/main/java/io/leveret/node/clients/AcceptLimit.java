@@ -9,33 +9,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps file descriptors free for the journal, the metadata and the other nodes. Without one an fsync fails, and the
- * node stops. Every client's socket counts from the moment in which it is accepted, also if the client never logs in.
- * At the limit the listeners accept nothing more, and new clients wait in the queue of the operating system. A client
- * that does not log in in time is disconnected, so the listeners soon go on. Any thread.
+ * Limits client sockets, to keep file descriptors free for the journal, the metadata and other nodes. Without a free
+ * descriptor an fsync fails and the node stops. A socket counts as soon as it is accepted, even if the client never
+ * logs in. At the limit the listeners stop accepting, and new clients wait in the operating system's backlog. Clients
+ * that do not log in promptly are disconnected, so the listeners soon resume. Thread-safe.
  */
 public final class AcceptLimit {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptLimit.class);
-    /** For the files of the journal and of the metadata, the links, the control port, and libraries. */
+    /** File descriptors reserved for the journal, the metadata, the links, the control port and libraries. */
     private static final long MAX_RESERVED_DESCRIPTORS = 1_024;
 
     private final long maxSockets;
     private final List<Channel> listeners = new ArrayList<>();
     private long socketCount;
 
-    /** @param maxSockets number of clients' sockets at which the listeners stop to accept */
+    /** @param maxSockets the number of client sockets at which the listeners stop accepting */
     AcceptLimit(long maxSockets) {
         this.maxSockets = maxSockets;
     }
 
-    /** The limit for this process: all its file descriptors without a reserve of 1,024, or of half of them. */
+    /** Creates the limit for this process: its file descriptor limit minus 1,024, or minus half if that is less. */
     static AcceptLimit ofProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? new AcceptLimit(maxSockets(system.getMaxFileDescriptorCount()))
                 : new AcceptLimit(Long.MAX_VALUE);
     }
 
-    /** How many clients may be connected when the process may open this many files. */
+    /** Returns the maximum number of client sockets for the given file descriptor limit. */
     public static long maxSockets(long maxFiles) {
         return Math.max(1, maxFiles - Math.min(MAX_RESERVED_DESCRIPTORS, maxFiles / 2));
     }
@@ -49,7 +49,7 @@ public final class AcceptLimit {
         listeners.remove(listener);
     }
 
-    /** A listener has accepted this socket. */
+    /** Called when a listener has accepted a socket. */
     void onAccepted(Channel socket) {
         adjustCount(1);
         socket.closeFuture().addListener(closed -> adjustCount(-1));

@@ -22,23 +22,23 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the limits for connections (of a vhost, of a user, of this node) and for channels (of a user, of this node),
- * and the limit of the heap that connections, channels and consumers take together. Any thread.
+ * Enforces the limits on connections (per vhost, user and node), on channels (per user and node), and on the total heap
+ * used by connections, channels and consumers. Thread-safe.
  *
  * <pre>
  * pending ──(below the limits of the whole cluster)──► open ──► released
  *    └───────(a limit is reached)────────────────────────────────▲
  * </pre>
  *
- * A permit counts as pending before this node asks the other nodes for their counts. So at least one of two requests
- * for the last permit sees the other, and a limit is never exceeded. When only pending permits stand in the way, the
- * request is repeated, {@link #MAX_ATTEMPTS} times at most. Without a limit no node is asked.
+ * A permit is counted as pending before this node queries the other nodes' counts. Of two requests for the last permit,
+ * at least one therefore sees the other, and a limit is never exceeded. If only pending permits prevent a grant, the
+ * request is retried, up to {@link #MAX_ATTEMPTS} attempts. Other nodes are not queried unless a limit is set.
  */
 public final class AdmissionController {
     static final int MAX_ATTEMPTS = 8;
     private static final long MIN_RETRY_MILLIS = 10;
     private static final int RETRY_JITTER_MILLIS = 50;
-    /** Has no common divisor with the spread, so that successive delays differ. */
+    /** Coprime with the jitter range, so that successive delays differ. */
     private static final int JITTER_STEP = 17;
 
     private static final int KIB = 1024;
@@ -52,12 +52,12 @@ public final class AdmissionController {
     private final Permissions permissions;
     private final RemoteUsageProvider remoteUsageProvider;
     private volatile LongSupplier availableHeap = () -> Long.MAX_VALUE;
-    /** Has no entries that are zero. */
+    /** Entries are removed when they reach zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
-    /** Varies the delays, so that competing requests do not ask again at the same time. */
+    /** Source of jitter, so that competing requests do not retry at the same time. */
     private final AtomicInteger jitter;
 
-    /** @param seed differs from node to node */
+    /** @param seed the initial jitter value, which must differ between nodes */
     AdmissionController(
             ServerLimits limits, Permissions permissions, RemoteUsageProvider remoteUsageProvider, int seed) {
         this.limits = limits;
@@ -66,7 +66,7 @@ public final class AdmissionController {
         this.jitter = new AtomicInteger(seed);
     }
 
-    /** Adds a limit for the heap of clients that changes with the definitions. */
+    /** Sets an additional limit on the clients' heap use, which varies with the size of the definitions. */
     void limitHeap(LongSupplier maxBytes) {
         availableHeap = maxBytes;
     }
@@ -75,9 +75,9 @@ public final class AdmissionController {
         return (long) KIB * count(HEAP).open();
     }
 
-    /** A count that a limit may apply to. */
+    /** Identifies a count that may be limited. */
     private sealed interface Key {
-        /** The count on all other nodes; zero when only this node counts. */
+        /** Extracts this key's count from the other nodes' usage. Zero for a node-local key. */
         default Count countIn(Usage usage) {
             return Count.ZERO;
         }
@@ -106,14 +106,17 @@ public final class AdmissionController {
 
     private record NodeLocalKey(String name) implements Key {}
 
-    /** A limit for one permit, and the reason when it is reached. A negative limit is none. */
+    /**
+     * An amount that a permit requests against one limit, with the error message for exceeding it. A negative maximum
+     * means no limit.
+     */
     private record Claim(Key key, int amount, long max, String errorMessage) {
         Claim(Key key, long max, String errorMessage) {
             this(key, 1, max, errorMessage);
         }
     }
 
-    /** @param table what the client has sent, and the node keeps */
+    /** @param table client-supplied properties or arguments that the node retains, and so counts as heap */
     private Claim heapClaim(int kib, Map<String, ?> table) {
         long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
         String errorMessage = "the connections, channels and consumers of this node have reached their limit of "
@@ -123,7 +126,7 @@ public final class AdmissionController {
         return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), maxBytes / KIB, errorMessage);
     }
 
-    /** The counts of this node. */
+    /** Returns this node's counts for a user and vhost. */
     Usage usage(UserName user, VhostName vhost) {
         return new Usage(
                 count(new VhostConnectionsKey(vhost)),
@@ -135,7 +138,7 @@ public final class AdmissionController {
         return counts.getOrDefault(key, Count.ZERO);
     }
 
-    /** Requests a permit for a new connection. @param executor runs further attempts */
+    /** Requests a permit for a new connection. Retries run on the given executor. */
     Permit requestConnection(UserName user, VhostName vhost, Map<String, ?> clientProperties, SerialExecutor executor) {
         long vhostLimit = permissions.maxConnections(vhost);
         long userLimit = permissions.maxConnections(user);
@@ -158,7 +161,7 @@ public final class AdmissionController {
         return submit(new Permit(user, vhost, executor, claims));
     }
 
-    /** Requests a permit for a new channel. @param executor runs further attempts */
+    /** Requests a permit for a new channel. Retries run on the given executor. */
     public Permit requestChannel(UserName user, VhostName vhost, SerialExecutor executor) {
         long userLimit = permissions.maxChannels(user);
         List<Claim> claims = List.of(
@@ -176,7 +179,7 @@ public final class AdmissionController {
         return submit(new Permit(user, vhost, executor, claims));
     }
 
-    /** Requests a permit for a new consumer. It asks no other node, so it is decided when this returns. */
+    /** Requests a permit for a new consumer. Only local limits apply, so it is decided before this returns. */
     public Permit requestConsumer(UserName user, VhostName vhost, Map<String, ?> arguments, SerialExecutor executor) {
         return submit(new Permit(user, vhost, executor, List.of(heapClaim(CONSUMER_KIB, arguments))));
     }
@@ -217,12 +220,12 @@ public final class AdmissionController {
             this.claims = claims;
         }
 
-        /** Completes with null when the permit is granted, otherwise with the reason. On any thread. */
+        /** Completes with null if the permit is granted, or else with the reason. May complete on any thread. */
         public CompletionStage<@Nullable String> decision() {
             return decision;
         }
 
-        /** The connection or channel has ended. Any number of times. */
+        /** Releases the permit. Idempotent. */
         public void release() {
             State previous = state.getAndSet(State.RELEASED);
             if (previous != State.RELEASED) {
@@ -264,7 +267,7 @@ public final class AdmissionController {
                     refuse(claim);
                     return;
                 } else if (isContested) {
-                    // Not all at the same time again.
+                    // Back off with jitter.
                     long millis = MIN_RETRY_MILLIS + Math.floorMod(jitter.addAndGet(JITTER_STEP), RETRY_JITTER_MILLIS);
                     executor.execute(() -> executor.schedule(
                             () -> decide(attempt + 1), TimeUnit.MILLISECONDS.toNanos(attempt * millis)));

@@ -8,11 +8,10 @@ import io.leveret.node.runtime.MessagePool;
 import java.util.function.BooleanSupplier;
 
 /**
- * The parts of the broker that client connections use.
+ * The broker components that client connections use.
  *
- * @param usage counts the connections and channels on other nodes, for the limits of users and vhosts
- * @param isCongested true while the journal has more to write than the disk keeps up with; publishers are slowed down
- *     then
+ * @param usage counts the connections and channels on other nodes, for the user and vhost limits
+ * @param isCongested true while the disk cannot keep up with the journal, in which case publishers are throttled
  */
 public record BrokerServices(
         VirtualHosts vhosts,

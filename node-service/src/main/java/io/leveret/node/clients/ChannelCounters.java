@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** The counters of one channel. Used on the connection's event loop. */
 public final class ChannelCounters implements PublishServices.PublishRecorder {
-    /** Deliveries from further queues appear only in the sums of the channel. */
+    /** Maximum number of queues counted individually. The rest appear only in the channel's totals. */
     public static final int MAX_QUEUES = 256;
 
     long published;
@@ -37,12 +37,12 @@ public final class ChannelCounters implements PublishServices.PublishRecorder {
         exchanges.recordPublish(exchange, queueCount);
     }
 
-    /** The channel is in confirm mode from now on. */
+    /** Called when the channel enters confirm mode. */
     public void onConfirmSelected() {
         publishedWithoutConfirm = Math.min(publishedWithoutConfirm, published);
     }
 
-    /** The counts for a queue. A subscription keeps them, so that a delivery needs no look-up. */
+    /** Returns the counts for a queue. A subscription caches them, so that a delivery needs no lookup. */
     public DeliveryCounts countsFor(QueueName queue) {
         return byQueue.size() < MAX_QUEUES
                 ? byQueue.computeIfAbsent(queue.value(), name -> new DeliveryCounts())
@@ -55,7 +55,7 @@ public final class ChannelCounters implements PublishServices.PublishRecorder {
                 .toList();
     }
 
-    /** Sums the counters up, and brings the totals of the node up to date with them. */
+    /** Returns the summed counters, and updates the node's totals with them. */
     public ChannelStatistics.Counters report() {
         DeliveryCounts total = new DeliveryCounts();
         total.add(otherDeliveries);

@@ -6,12 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics of a channel at one moment.
+ * A snapshot of a channel's statistics.
  *
- * @param name the connection's name and the number in parentheses
- * @param uncommitted publishes that a transaction holds
- * @param uncommittedAcks settlements that a transaction holds
- * @param idleSinceMillis when the channel ran its last command, by the wall clock
+ * @param name the connection's name, followed by the channel number in parentheses
+ * @param uncommitted publishes buffered in the open transaction
+ * @param uncommittedAcks settlements buffered in the open transaction
+ * @param idleSinceMillis the wall-clock time of the channel's last command
  */
 public record ChannelStatistics(
         String name,
@@ -54,16 +54,16 @@ public record ChannelStatistics(
             long redelivered) {}
 
     /**
-     * The publishes of the channel to one exchange.
+     * The channel's publish counts for one exchange.
      *
-     * @param publishOut copies that queues received
+     * @param publishOut the number of copies that queues received
      */
     public record Exchange(String exchange, long publishIn, long publishOut, long returned, long dropped) {}
 
-    /** The publishes of the channel to one exchange that one queue has received. */
+    /** The number of the channel's publishes that reached one queue through one exchange. */
     public record QueuePublishes(String exchange, String queue, long count) {}
 
-    /** What the channel has taken from one queue. */
+    /** The channel's delivery counts for one queue. */
     public record Deliveries(
             String queue,
             long delivered,
@@ -75,7 +75,7 @@ public record ChannelStatistics(
             long redelivered) {}
 
     /**
-     * A consumer of the channel. The statistics of its queue have an entry with the same id, which tells whether it is
+     * A consumer of the channel. The statistics of its queue have an entry with the same id, which shows whether it is
      * active.
      *
      * @param consumerId as in {@link io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics}

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the exceptions with which the broker refuses a client's command from bugs, and gives each its kind. */
+/** Maps expected exceptions to client errors, and all others to {@code INTERNAL_ERROR}. */
 public final class ClientErrorMapper {
     private static final Logger LOG = LoggerFactory.getLogger(ClientErrorMapper.class);
 
     private ClientErrorMapper() {}
 
-    /** What a client is told. A bug is logged, and told as an internal error. */
+    /** Returns the error for the client. An unexpected exception is logged, and reported as an internal error. */
     public static BrokerException toClientError(Throwable thrown) {
         BrokerException refusal = mapExpected(unwrap(thrown));
         if (refusal == null) {
@@ -25,7 +25,7 @@ public final class ClientErrorMapper {
         return refusal;
     }
 
-    /** Null for a bug. */
+    /** Maps an expected exception to its client error, or returns null for any other. */
     public static @Nullable BrokerException mapExpected(Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         if (cause instanceof BrokerException refusal) {
@@ -40,7 +40,7 @@ public final class ClientErrorMapper {
         return null;
     }
 
-    /** The failure of a stage, without its wrappers. */
+    /** Strips any {@code CompletionException} wrappers from a stage's failure. */
     public static Throwable unwrap(Throwable thrown) {
         Throwable cause = thrown;
         while (cause instanceof CompletionException && cause.getCause() != null) {

@@ -13,8 +13,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes events of logins, connections, channels and consumers of this node: see docs/reference/events.md. Costs one
- * look-up each while nobody wants them. Called on the event loop of the connection concerned.
+ * Publishes events for this node's logins, connections, channels and consumers: see docs/reference/events.md. An event
+ * costs only one lookup if there are no subscribers. Called on the affected connection's event loop.
  */
 final class ClientEvents implements ConnectionContext.LifecycleListener {
 
@@ -22,7 +22,7 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
 
     private volatile @Nullable BrokerEvents events;
 
-    /** Begins to publish. Nothing is published before. */
+    /** Starts publishing to the given target. Earlier events are dropped. */
     void publishTo(BrokerEvents target) {
         events = target;
     }
@@ -32,7 +32,7 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
         return target != null && target.hasSubscribers() ? target : null;
     }
 
-    /** @param error why the login failed; null when it succeeded */
+    /** @param error the reason why the login failed, or null if it succeeded */
     void onLogin(Endpoints endpoints, String mechanism, String user, @Nullable String error) {
         BrokerEvents target = activeTarget();
         if (target != null) {
@@ -99,7 +99,7 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
         return fields;
     }
 
-    /** An address as RabbitMQ writes it: {@code {127,0,0,1}}, or the eight numbers of an IPv6 address. */
+    /** Formats an address as RabbitMQ does: {@code {127,0,0,1}}, or eight numbers for IPv6. */
     static String toErlangTuple(InetAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
         boolean isIpv4 = bytes.remaining() == 4;

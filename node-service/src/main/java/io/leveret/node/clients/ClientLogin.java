@@ -27,11 +27,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The way of one client into a vhost, and out again: login, permission, limits and listing. Used on its event loop. */
+/**
+ * Authenticates a client, admits it to a vhost within the limits, and registers its connection. Used on the
+ * connection's event loop.
+ */
 public final class ClientLogin {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
     private static final int MAX_LOGGED_CHARS = 255;
-    /** A later expiry would overflow the timer. */
+    /** Maximum delay of the expiry timer. A longer one would overflow. */
     private static final long MAX_EXPIRY_MILLIS = Duration.ofDays(36_500).toMillis();
 
     private final ClientServer server;
@@ -49,15 +52,15 @@ public final class ClientLogin {
     public enum RejectionReason {
         /** The node is stopping, paused or in maintenance. */
         NODE_CLOSED,
-        /** Nothing is known about the login: there are too many, or its backend is down. */
+        /** The login could not be checked, because too many are pending or the backend is down. */
         OVERLOADED,
         NOT_ALLOWED,
         INTERNAL_ERROR
     }
 
-    /** The protocol's handshake. */
+    /** Callbacks to the protocol's handshake. */
     public interface LoginCallback {
-        /** Whether the connection still waits to get in. */
+        /** Whether the connection is still waiting to be admitted. */
         boolean isAwaitingAdmission();
 
         void refuse(RejectionReason kind, String reason);
@@ -76,15 +79,16 @@ public final class ClientLogin {
                 new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
-    /** Text from the client for the log: on one line, and cut when it is long. */
+    /** Prepares client-supplied text for the log: truncates it, and replaces control characters with spaces. */
     public static String sanitizeForLog(String text) {
         String truncated = text.length() > MAX_LOGGED_CHARS ? text.substring(0, MAX_LOGGED_CHARS) + "…" : text;
         return CONTROL_CHARACTER.matcher(truncated).replaceAll(" ");
     }
 
     /**
-     * @param password null for the user of the client's certificate
-     * @param onResult gets null for wrong credentials; the protocol answers those through {@link LoginDelay}
+     * @param password null to log in as the user of the client's certificate
+     * @param onResult receives the login, or null for invalid credentials, which the protocol reports through
+     *     {@link LoginDelay}
      */
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
         Authenticator authenticator = services.authenticator();
@@ -103,7 +107,7 @@ public final class ClientLogin {
                 failure -> onLoginCheckFailed(user, failure));
     }
 
-    /** Counts a login that names no user. */
+    /** Records a failed login that has no user name. */
     public void recordFailureWithoutUser() {
         services.authenticator()
                 .recordAnonymousFailure(
@@ -116,7 +120,7 @@ public final class ClientLogin {
         if (refusal != null) {
             callback.refuse(RejectionReason.NODE_CLOSED, refusal);
         } else if (cause instanceof BackendUnavailableException) {
-            // Only failures delay it, such as guesses at the password of an internal user.
+            // Delay only after earlier failures, such as guesses at an internal user's password.
             Runnable respond = () -> callback.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
             loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
@@ -126,7 +130,7 @@ public final class ClientLogin {
         }
     }
 
-    /** @param clientProperties what the node keeps of the client, and counts for its heap */
+    /** @param clientProperties retained by the node, and so counted against the heap limit for clients */
     public void openVhost(
             Login login, String vhostName, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
         String refusal = registry.refusalReason();
@@ -200,7 +204,7 @@ public final class ClientLogin {
         }));
     }
 
-    /** What the channels of the client share, once it has entered. */
+    /** Creates the context shared by the connection's channels. The client must have been admitted. */
     public ConnectionContext createContext(
             Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate readingGate) {
         return new ConnectionContext(
@@ -219,14 +223,14 @@ public final class ClientLogin {
                 registry.events());
     }
 
-    /** Lists the connection. */
+    /** Registers an opened connection, and schedules its closure for when its token expires. */
     public void onOpened(OpenConnection connection, ConnectionContext context) {
         UserName user = context.login().user();
         VhostName vhost = context.vhost().name();
         registry.register(connection);
         scheduleCloseAtExpiry(connection, context.login());
         if (context.login().hasInternalPermissions() && !services.permissions().hasVhostAccess(user, vhost)) {
-            // Access was withdrawn after it was checked, and before the registry could close this connection.
+            // Access was revoked after it was checked, but before the registry could close this connection.
             connection.forceClose("access of user '" + user + "' to vhost '" + vhost + "' was withdrawn");
         }
     }
@@ -245,10 +249,10 @@ public final class ClientLogin {
     }
 
     /**
-     * Takes a new token for an open connection. A password does not expire, so there is nothing to renew or to refuse.
+     * Renews the token of an open connection. Always succeeds for a password login, which does not expire.
      *
-     * @param onResult gets the reason of a refusal, or null
-     * @param onCheckFailed gets the reason why nothing is known about the token
+     * @param onResult receives the reason for a refusal, or null on success
+     * @param onCheckFailed receives the reason if the token could not be checked
      */
     public void updateSecret(
             OpenConnection connection,
@@ -290,7 +294,7 @@ public final class ClientLogin {
         return null;
     }
 
-    /** The connection ends, and no longer counts for limits. Any number of times. */
+    /** Releases the connection's permit and cancels its timers. Idempotent. */
     public void release() {
         isReleased = true;
         loginDelay.cancel();
@@ -300,7 +304,7 @@ public final class ClientLogin {
         }
     }
 
-    /** The socket of a listed connection is closed: its exclusive queues go. */
+    /** Unregisters a connection whose socket has closed, and deletes its exclusive queues. */
     public void onClosed(OpenConnection connection, ConnectionContext context) {
         registry.unregister(connection);
         context.vhost().deleteExclusiveQueues(context.owner());

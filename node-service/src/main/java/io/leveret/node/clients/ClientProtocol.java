@@ -9,60 +9,60 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A protocol that clients speak, with its listeners. */
+/** A client-facing protocol and its listener configuration. */
 public interface ClientProtocol {
     /**
-     * What a protocol is called.
+     * The protocol's name in each kind of output.
      *
-     * @param eventName as RabbitMQ writes it there
-     * @param metricLabel the label of its login attempts
+     * @param eventName the name in events, which matches RabbitMQ's
+     * @param metricLabel the label value in the login metrics
      */
     record DisplayNames(String logName, String listingName, String eventName, String metricLabel) {}
 
-    /** The protocol's side of one socket. Used on the socket's event loop. */
+    /** The protocol handler for one socket. Used on the socket's event loop. */
     interface Connection {
-        /** Handles the complete frames in the buffer; an incomplete one stays there. */
+        /** Handles the complete frames in the buffer, and leaves an incomplete one in it. */
         void onBytesReceived(ByteBuf in, int newBytes);
 
-        /** The socket accepts more bytes again. */
+        /** Called when the socket becomes writable again. */
         void onWritable();
 
-        /** Tells the client of an unexpected error, and closes. */
+        /** Reports an unexpected error to the client, and closes the connection. */
         void closeWithInternalError();
 
         /**
-         * The {@link DrainTimeout} with which the connection outlives its socket to process what it has read; 0 if nothing is
-         * left. It gets the buffered bytes again when its {@link ReadingGate} resumes.
+         * Returns the {@link DrainTimeout} for processing already received data after the socket has closed, or 0 if
+         * there is none. The buffered bytes are replayed when the connection's {@link ReadingGate} resumes.
          */
         long drainTimeoutNanos(boolean hasBufferedBytes);
 
         ReadingGate readingGate();
 
-        /** The socket is closed, and its bytes are processed or discarded. Called once. */
+        /** Called once, when the socket is closed and its bytes have been processed or discarded. */
         void onDisconnected();
     }
 
     DisplayNames names();
 
-    /** Whether the node goes on without a port of this protocol that it cannot open. */
+    /** Whether the node keeps running if it cannot bind one of this protocol's ports. */
     default boolean isOptional() {
         return false;
     }
 
-    /** Where to listen without TLS; port 0 takes a free one. */
+    /** Returns the addresses to listen on without TLS. Port 0 selects a free port. */
     List<InetSocketAddress> addresses();
 
-    /** Null without TLS listeners. */
+    /** Returns the TLS configuration, or null if there are no TLS listeners. */
     @Nullable
     TlsConfig tls();
 
-    /** Who must send a header of the PROXY protocol; null if that protocol is off. */
+    /** Returns the networks that must send a PROXY protocol header, or null if that protocol is disabled. */
     @Nullable
     Networks proxies();
 
-    /** Appends the handlers of a transport above TLS. They delay the start of the connection until that is open. */
+    /** Appends the handlers of a transport above TLS. They delay the connection until the transport is open. */
     default void addHandlers(ChannelPipeline pipeline) {}
 
-    /** Begins a connection, after its PROXY header and its TLS handshake. */
+    /** Starts a connection, after its PROXY header and TLS handshake. */
     Connection open(Channel socket, SerialExecutor executor, ClientServer server);
 }

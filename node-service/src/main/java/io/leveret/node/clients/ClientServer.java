@@ -28,18 +28,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listeners of all protocols of a node, without and with TLS, and what their connections share. */
+/** Runs a node's plain and TLS listeners for all protocols, and holds the state that their connections share. */
 public final class ClientServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
     private static final int BACKLOG = 1024;
     /**
-     * A read is large enough for many messages. Each socket is read once in a batch, and a consumer may be sent more than
-     * that. So a fast publisher cannot outrun a consumer by taking the time of their loop.
+     * Sizes each read to hold many messages, but reads a socket only once per batch. A consumer may be sent more than
+     * that, so a fast publisher cannot starve a consumer on the same loop.
      */
     private static final RecvByteBufAllocator RECEIVE_BUFFER_ALLOCATOR =
             new AdaptiveRecvByteBufAllocator(1 << 10, 2 << 10, 128 << 10).maxMessagesPerRead(1);
 
-    /** A TLS handshake that takes longer is given up. */
     private static final int TLS_HANDSHAKE_TIMEOUT_SECONDS = 5;
 
     private final ServerLimits limits;
@@ -58,7 +57,7 @@ public final class ClientServer implements AutoCloseable {
     private int tlsPort;
     private volatile boolean isSuspended;
 
-    /** @param ownerPrefix of the ids of connections; it differs for each start of each node, so that they are unique */
+    /** @param ownerPrefix the prefix of connection ids; unique per node and start, so that the ids never repeat */
     public ClientServer(
             ServerLimits limits,
             String ownerPrefix,
@@ -77,7 +76,7 @@ public final class ClientServer implements AutoCloseable {
         this.registry = new ConnectionRegistry(admission);
     }
 
-    /** Adds a protocol, before {@link #start}. */
+    /** Adds a protocol. Must be called before {@link #start}. */
     public synchronized void addProtocol(ClientProtocol protocol) {
         protocols.add(protocol);
     }
@@ -98,26 +97,25 @@ public final class ClientServer implements AutoCloseable {
         return ownerPrefix + "/" + registry.nextSerial();
     }
 
-    /** The estimated heap of all connections, channels and consumers. Any thread. */
+    /** Returns the estimated heap use of all connections, channels and consumers. May be called from any thread. */
     public long clientHeapBytes() {
         return admission.heapBytes();
     }
 
-    /** Lets clients take only the heap that definitions of this size leave. */
+    /** Limits clients to the heap that is left after the definitions, whose size the supplier reports. */
     public void shareHeapWith(LongSupplier definitionBytes) {
         admission.limitHeap(
                 () -> HeapBudget.CLIENTS.limitGivenUsage(definitionBytes.getAsLong(), HeapBudget.heapBytes()));
     }
 
-    /** The connections of this server. */
     public ConnectionRegistry connections() {
         return registry;
     }
 
     /**
-     * Starts the listeners. Blocks until their ports are bound; not for event loops.
+     * Starts the listeners. Blocks until their ports are bound, so it must not be called on an event loop.
      *
-     * @return the last port without TLS; 0 when there is none
+     * @return the last port bound without TLS, or 0 if there is none
      */
     public synchronized int start() {
         int port = 0;
@@ -140,9 +138,10 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /**
-     * Closes the ports of a server that listens, or opens them again. Connections stay. Blocks; not for event loops.
+     * Closes or reopens the listening ports, without affecting connections. Blocks, so it must not be called on an
+     * event loop.
      *
-     * @throws IllegalStateException when a port is taken; all stay closed then
+     * @throws IllegalStateException if a port is in use, in which case all ports stay closed
      */
     public synchronized void setSuspended(boolean suspend) {
         if (suspend && !listeners.isEmpty()) {
@@ -159,7 +158,10 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /** Whether an {@linkplain ClientProtocol#isOptional optional} protocol could not open this port. Any thread. */
+    /**
+     * Whether an {@linkplain ClientProtocol#isOptional optional} protocol failed to bind this port. May be called from
+     * any thread.
+     */
     public boolean failedToBind(int port) {
         return failedPorts.contains(port);
     }
@@ -169,7 +171,7 @@ public final class ClientServer implements AutoCloseable {
         return isSuspended;
     }
 
-    /** The last port with TLS; 0 before {@link #start}, and when TLS is not configured. */
+    /** Returns the last port bound with TLS, or 0 before {@link #start} or if TLS is not configured. */
     public int tlsPort() {
         return tlsPort;
     }
@@ -240,7 +242,7 @@ public final class ClientServer implements AutoCloseable {
         return handler;
     }
 
-    /** Stops listening. Open connections stay; {@link ConnectionRegistry#closeAll} closes them. */
+    /** Stops listening. Existing connections stay open until {@link ConnectionRegistry#closeAll} is called. */
     @Override
     public synchronized void close() {
         isSuspended = false;

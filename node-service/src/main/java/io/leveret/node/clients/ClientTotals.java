@@ -3,12 +3,12 @@ package io.leveret.node.clients;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * What all clients of this node have done since its broker started. The sums never fall, also when a channel closes.
- * Channels and connections count by themselves, and add their growth here when they are read and when they close. So no
- * message of a channel touches memory that event loops share. Any thread.
+ * Cumulative counters for all clients of this node since its broker started. They never decrease, even when a channel
+ * closes. Channels and connections keep their own counters, and add the increments when they are read or closed, so the
+ * message path touches no memory shared between event loops. Thread-safe.
  */
 public final class ClientTotals {
-    /** What is counted: messages, unless the name says otherwise. */
+    /** The available counters. They count messages, unless the name says otherwise. */
     public enum Total {
         PUBLISHED,
         PUBLISHED_FOR_CONFIRM,
@@ -33,12 +33,15 @@ public final class ClientTotals {
 
     ClientTotals() {}
 
-    /** The sum, with all that {@link ConnectionRegistry#connections} and {@link ConnectionRegistry#channels} have shown. */
+    /**
+     * Returns a total, which includes everything reported by {@link ConnectionRegistry#connections} and
+     * {@link ConnectionRegistry#channels} so far.
+     */
     public long get(Total total) {
         return sums.get(total.ordinal());
     }
 
-    /** A publish without a channel. */
+    /** Counts a publish that did not come through a channel. */
     void recordPublish(int queueCount) {
         sums.incrementAndGet(Total.PUBLISHED.ordinal());
         sums.addAndGet(Total.ROUTED.ordinal(), queueCount);
@@ -48,7 +51,7 @@ public final class ClientTotals {
         return new Contribution();
     }
 
-    /** The part of one channel or connection in the sums. Used on its event loop. */
+    /** Tracks what one channel or connection has already added to the totals. Used on its event loop. */
     final class Contribution {
         private final long[] added = new long[sums.length()];
 

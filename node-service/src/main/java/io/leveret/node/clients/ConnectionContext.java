@@ -11,11 +11,11 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * What the channels of one open connection share. Used on the connection's event loop.
+ * The state shared by the channels of one open connection. Used on the connection's event loop.
  *
  * @param name the connection's name in listings
  * @param owner the connection's id as the owner of exclusive queues
- * @param permissionChecker what the user may do in the vhost
+ * @param permissionChecker checks the user's permissions in the vhost
  */
 public record ConnectionContext(
         String name,
@@ -32,13 +32,13 @@ public record ConnectionContext(
         AdmissionController admission,
         LifecycleListener events) {
 
-    /** Hears of the channels and consumers of all connections. Called on the event loop of the connection. */
+    /** Listener for the channels and consumers of all connections. Called on the connection's event loop. */
     public interface LifecycleListener {
         void onChannelOpened(ConnectionContext connection, int channel);
 
         void onChannelClosed(ConnectionContext connection, int channel);
 
-        /** @param isNoAck whether the client does not acknowledge */
+        /** @param isNoAck whether the client consumes without acknowledgements */
         void onConsumerCreated(
                 ConnectionContext connection,
                 int channel,
@@ -49,7 +49,7 @@ public record ConnectionContext(
         void onConsumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag);
     }
 
-    /** This connection and one of its channels, for traces. */
+    /** Returns the trace context for one of this connection's channels. */
     public Firehose.TraceContext traceContext(int channel) {
         return new Firehose.TraceContext(name, channel, login.user().value());
     }

@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open client connections of this node: lists, blocks and closes them. Any thread; statistics are read on the event loop of each connection.
+ * Tracks this node's open client connections, and lists, blocks and closes them. Thread-safe; statistics are read on
+ * each connection's event loop.
  */
 public final class ConnectionRegistry {
     private final AdmissionController admission;
@@ -46,26 +47,26 @@ public final class ConnectionRegistry {
         this.admission = admission;
     }
 
-    /** How many connections and channels were opened and closed since the node started. */
+    /** The number of connections and channels opened and closed since the node started. */
     public record Churn(long connectionsOpened, long connectionsClosed, long channelsOpened, long channelsClosed) {}
 
-    /** The publishes of channels that are closed, and those without a channel, by exchange. */
+    /** Returns the publish counts, by exchange, of closed channels and of publishers without a channel. */
     public Map<ExchangeName, PublishCounts> exchangeTotals() {
         return exchanges.snapshot();
     }
 
-    /** Counts a publish that came through no channel. */
+    /** Counts a publish that did not come through a channel. */
     public void recordPublish(VhostName vhost, String exchange, int queueCount) {
         totals.recordPublish(queueCount);
         exchanges.add(new ExchangeName(vhost, exchange), new PublishCounts(1, queueCount));
     }
 
-    /** From now on {@link #exchangeTotals} has only exchanges that exist. */
+    /** Starts removing deleted exchanges from {@link #exchangeTotals}. */
     public void pruneDeletedExchanges(Definitions definitions) {
         exchanges.listenForDeletions(definitions);
     }
 
-    /** Every open connection. Connections in their handshake are not listed. */
+    /** Returns the statistics of all open connections, excluding those still in their handshake. */
     public CompletionStage<List<ConnectionStatistics>> connections() {
         return queryAll(connection -> List.of(collectStatistics(connection)));
     }
@@ -79,20 +80,20 @@ public final class ConnectionRegistry {
         return statistics;
     }
 
-    /** The sums over all clients, also those that have left. */
+    /** Returns the totals for all clients, including those that have disconnected. */
     public ClientTotals totals() {
         return totals;
     }
 
-    /** Every channel of every connection. */
+    /** Returns the statistics of all channels. */
     public CompletionStage<List<ChannelStatistics>> channels() {
         return queryAll(OpenConnection::channelStatistics);
     }
 
-    /** A connection by its name in listings. */
+    /** A connection's name in listings, and its peer address. */
     public record ConnectionInfo(String name, String peerHost, int peerPort) {}
 
-    /** Finds the open connections of this node that own exclusive queues under these ids. */
+    /** Returns the local open connections that have the given owner ids. */
     public Map<String, ConnectionInfo> findByOwnerIds(Set<String> ids) {
         Map<String, ConnectionInfo> result = new HashMap<>();
         if (!ids.isEmpty()) {
@@ -109,12 +110,12 @@ public final class ConnectionRegistry {
         return result;
     }
 
-    /** The connections and channels of this node that count for the limits of a user and a vhost. */
+    /** Returns this node's connection and channel counts for the limits of a user and a vhost. */
     public Usage usage(UserName user, VhostName vhost) {
         return admission.usage(user, vhost);
     }
 
-    /** From now on logins, connections, channels and consumers cause events. */
+    /** Starts publishing events for logins, connections, channels and consumers. */
     public void publishEvents(BrokerEvents target) {
         events.publishTo(target);
     }
@@ -127,7 +128,6 @@ public final class ConnectionRegistry {
         return admission;
     }
 
-    /** How many connections are open. */
     public int size() {
         return openConnections.size();
     }
@@ -136,7 +136,10 @@ public final class ConnectionRegistry {
         return new Churn(connectionsOpened.get(), connectionsClosed.get(), channelsOpened.get(), channelsClosed.get());
     }
 
-    /** Asks each connection on its event loop. One that fails to answer is closed, and adds nothing. */
+    /**
+     * Runs a query on each connection's event loop, and concatenates the results. A connection on which it throws is
+     * closed, and contributes nothing.
+     */
     public <T> CompletionStage<List<T>> queryAll(Function<OpenConnection, List<T>> query) {
         List<CompletableFuture<List<T>>> futures = new ArrayList<>();
         for (OpenConnection connection : openConnections) {
@@ -158,7 +161,7 @@ public final class ConnectionRegistry {
                         .toList());
     }
 
-    /** Closes one connection with reply code 320. @return false when there is none of that name */
+    /** Closes the named connection with reply code 320. Returns false if there is none. */
     public boolean closeConnection(String name, String reason) {
         return close(connection -> connection.name().equals(name), reason) > 0;
     }
@@ -168,7 +171,7 @@ public final class ConnectionRegistry {
         close(connection -> connection.isInVhost(vhost), reason);
     }
 
-    /** As {@link #closeVhostConnections}, but replication links stay. */
+    /** Like {@link #closeVhostConnections}, but leaves replication links open. */
     public void closeClients(VhostName vhost, String reason) {
         close(connection -> connection.isInVhost(vhost) && !connection.isReplicating(), reason);
     }
@@ -182,7 +185,7 @@ public final class ConnectionRegistry {
         }
     }
 
-    /** Why the publishers of a vhost are blocked; null when they are not. */
+    /** Returns the reason why a vhost's publishers are blocked, or null if they are not. */
     public @Nullable String blockedReason(@Nullable VhostName vhost) {
         String reason = alarmReason;
         return reason == null && vhost != null && vhostsInSwitchover.contains(vhost)
@@ -195,12 +198,12 @@ public final class ConnectionRegistry {
         close(connection -> connection.user().equals(user.value()), reason);
     }
 
-    /** Closes the connections that own exclusive queues under these ids with reply code 320. */
+    /** Closes the connections that have the given owner ids, with reply code 320. */
     public void closeByOwnerIds(Set<String> ids, String reason) {
         close(connection -> ids.contains(connection.owner()), reason);
     }
 
-    /** Closes the connections whose clients would not notice a cancelled consumer with reply code 320. */
+    /** Closes, with reply code 320, the connections whose clients do not support consumer cancel notifications. */
     public void closeWithoutCancelNotify(String reason) {
         for (OpenConnection connection : openConnections) {
             connection.executor().run(() -> {
@@ -231,28 +234,31 @@ public final class ConnectionRegistry {
         return count;
     }
 
-    /** Refuses new connections with reply code 320 and this reason, until {@link #resumeAccepting}. */
+    /** Refuses new connections with reply code 320 and this reason, until {@link #resumeAccepting} is called. */
     public synchronized void refuseNew(String reason) {
         refusalReason = isRefusalPermanent ? refusalReason : reason;
     }
 
-    /** Refuses new connections while the node stops: {@link #resumeAccepting} does not end this. */
+    /**
+     * Permanently refuses new connections because the node is stopping. {@link #resumeAccepting} does not undo this.
+     */
     public synchronized void refusePermanently(String reason) {
         isRefusalPermanent = true;
         refusalReason = reason;
     }
 
-    /** Refuses new connections with this reason, until it is set to null. {@link #resumeAccepting} does not end this. */
+    /**
+     * Refuses new connections with this reason until it is set to null. {@link #resumeAccepting} does not undo this.
+     */
     public void refuseForMaintenance(@Nullable String reason) {
         maintenanceReason = reason;
     }
 
-    /** The names of the open connections. */
     public List<String> connectionNames() {
         return openConnections.stream().map(OpenConnection::name).toList();
     }
 
-    /** Closes the connections of these names with reply code 320. */
+    /** Closes the named connections with reply code 320. */
     public void closeConnections(Set<String> names, String reason) {
         close(connection -> names.contains(connection.name()), reason);
     }
@@ -263,14 +269,14 @@ public final class ConnectionRegistry {
     }
 
     /**
-     * An alarm: blocks each connection at its next publish, and tells the client the reason if it understands
-     * connection.blocked.
+     * Blocks each connection at its next publish because of an alarm. Clients that support connection.blocked are sent
+     * the reason.
      */
     public void block(String reason) {
         alarmReason = reason;
     }
 
-    /** The last alarm is cleared: connections may publish again. */
+    /** Unblocks all connections, after the last alarm has been cleared. */
     public void unblock() {
         alarmReason = null;
         openConnections.forEach(connection -> connection.executor().run(connection::unblock));
@@ -281,12 +287,12 @@ public final class ConnectionRegistry {
         return reason == null ? maintenanceReason : reason;
     }
 
-    /** The reason why publishers are blocked; null when they are not. */
+    /** Returns the reason for the current alarm, or null if there is none. */
     public @Nullable String alarmReason() {
         return alarmReason;
     }
 
-    /** A number for a connection, unique while the node runs. */
+    /** Returns a serial number for a connection, unique while the node runs. */
     long nextSerial() {
         return serials.incrementAndGet();
     }

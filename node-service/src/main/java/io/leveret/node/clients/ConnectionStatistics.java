@@ -4,12 +4,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics of a client connection at one moment.
+ * A snapshot of a client connection's statistics.
  *
  * @param name {@code host:port -> host:port}, the client first
  * @param userProvidedName the client property {@code connection_name}; null when the client has set none
  * @param tls null for a connection without TLS
- * @param heartbeatSeconds 0: none
+ * @param heartbeatSeconds 0 if heartbeats are disabled
  * @param state running; blocking (there is an alarm, and the next publish will block the connection); blocked (by an
  *     alarm); flow (publishes arrive faster than the queues accept them); or closing
  * @param sendPendingBytes bytes that the socket has not accepted yet
@@ -40,8 +40,10 @@ public record ConnectionStatistics(
         long sendPendingBytes,
         PublishMemoryUsage memoryUsage) {
     /**
-     * @param memoryBytes what the connection holds of the memory for messages in transit
-     * @param state why it holds or wants that memory
+     * The connection's use of the memory for messages in transit.
+     *
+     * @param memoryBytes the bytes that it holds
+     * @param state the reason why it holds or is waiting for that memory
      */
     public record PublishMemoryUsage(long memoryBytes, String state) {
         public static PublishMemoryUsage of(ReadingGate readingGate, IncomingBodies bodies) {
@@ -60,7 +62,7 @@ public record ConnectionStatistics(
         }
     }
 
-    /** The figures that the connection itself keeps. */
+    /** The counters and state that the connection itself maintains. */
     public record ConnectionCounters(
             long connectedAtMillis,
             String state,
@@ -70,7 +72,7 @@ public record ConnectionStatistics(
             long sentFrames,
             PublishMemoryUsage memoryUsage) {}
 
-    /** What the client has said and agreed when it connected. */
+    /** The parameters that the client sent or negotiated during the handshake. */
     public record NegotiatedParameters(
             String mechanism,
             Map<String, @Nullable Object> clientProperties,

@@ -1,6 +1,6 @@
 package io.leveret.node.clients;
 
-/** Counts what one channel has taken from one queue. Used on the connection's event loop. */
+/** Counts one channel's deliveries from one queue. Used on the connection's event loop. */
 public final class DeliveryCounts {
     public long delivered;
     public long deliveredNoAck;

@@ -3,8 +3,9 @@ package io.leveret.node.clients;
 import io.leveret.node.runtime.Cancellable;
 
 /**
- * Limits the time in which a closing connection processes what it has read. The timer restarts while the connection publishes,
- * or waits for memory or its window, which responses and publish deadlines release. Used on the connection's event loop.
+ * Limits how long a closing connection may process data that it has already read. The timer restarts while the
+ * connection is publishing, or is waiting for memory or its window; responses and publish deadlines end such waits.
+ * Used on the connection's event loop.
  */
 public final class DrainTimeout implements Cancellable {
     private final ReadingGate readingGate;

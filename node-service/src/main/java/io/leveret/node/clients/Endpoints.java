@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The two ends of a client connection, and the TLS session between them.
  *
  * @param remote the client's address
- * @param local the address of this node, or of its proxy, that the client has reached
+ * @param local the address of this node, or of its proxy, that the client connected to
  * @param tls null for a connection without TLS
  */
 public record Endpoints(
@@ -30,7 +30,7 @@ public record Endpoints(
                 protocol);
     }
 
-    /** A proxy has named the ends of the client's own connection, which count instead of the socket's. */
+    /** Records the addresses that a proxy has reported for the client's connection. They override the socket's. */
     static void setProxiedAddresses(Channel socket, InetSocketAddress client, InetSocketAddress proxyListener) {
         socket.attr(PROXIED_CLIENT_KEY).set(client);
         socket.attr(PROXY_LISTENER_KEY).set(proxyListener);
@@ -42,13 +42,13 @@ public record Endpoints(
                 : (InetSocketAddress) socket.remoteAddress();
     }
 
-    /** The user name in the client's certificate; empty when it has none. */
+    /** Returns the user name from the client's certificate, or an empty string if there is none. */
     public String certificateUser(@Nullable TlsConfig config) {
         TlsSession.Peer peer = tls == null ? null : tls.peer();
         return peer == null || config == null ? "" : peer.user(config.userNameSource());
     }
 
-    /** {@code host:port -> host:port}, the client first: the connection's name in logs and listings. */
+    /** Returns the connection's name in logs and listings: {@code host:port -> host:port}, client first. */
     public String name() {
         return format(remote) + " -> " + format(local);
     }

@@ -7,11 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the publishes of one channel for each exchange. Used on the connection's event loop. A publish to the same
- * exchange as the one before needs no look-up.
+ * Counts one channel's publishes per exchange. Used on the connection's event loop. Consecutive publishes to the same
+ * exchange need no lookup.
  */
 public final class ExchangeCounts {
-    /** Publishes to further exchanges appear only in the counters of the channel. */
+    /** Maximum number of exchanges counted individually. The rest appear only in the channel's totals. */
     private static final int MAX_EXCHANGES = 1024;
 
     private final Map<String, Count> counts = new HashMap<>();
@@ -29,7 +29,6 @@ public final class ExchangeCounts {
         }
     }
 
-    /** @param queueCount how many queues received the message */
     void recordPublish(String exchange, int queueCount) {
         Count count = lastUsed;
         if (count == null || !count.exchange.equals(exchange)) {
@@ -42,7 +41,7 @@ public final class ExchangeCounts {
         }
     }
 
-    /** A publish has reached no queue. */
+    /** Counts a publish that reached no queue. */
     public void recordUnroutable(String exchange, boolean isReturned) {
         Count count = findOrCreate(exchange);
         if (count != null) {

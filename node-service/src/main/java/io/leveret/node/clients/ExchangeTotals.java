@@ -8,14 +8,14 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 
 /**
- * Sums up, for each exchange, the publishes that no open channel counts. Any thread. Bound: one entry for each exchange
- * that exists.
+ * Per-exchange totals of the publishes that are not counted by an open channel. Thread-safe. Bound: one entry per
+ * existing exchange.
  */
 final class ExchangeTotals {
     private final ConcurrentMap<ExchangeName, PublishCounts> totals = new ConcurrentHashMap<>();
     private volatile Predicate<ExchangeName> exists = name -> true;
 
-    /** From now on the sums of an exchange end with it. */
+    /** Starts removing the totals of an exchange when it is deleted. */
     void listenForDeletions(Definitions definitions) {
         exists = name -> definitions.image().exchange(name) != null;
         definitions.addListener((delta, image) -> {

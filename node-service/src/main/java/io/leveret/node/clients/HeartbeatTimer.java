@@ -5,8 +5,8 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.function.Supplier;
 
 /**
- * Sends heartbeats and finds silent clients, as {@link Heartbeats} decides twice per interval. Used on the connection's
- * event loop.
+ * Sends heartbeats and detects silent clients, by calling {@link Heartbeats} twice per interval. Used on the
+ * connection's event loop.
  */
 public final class HeartbeatTimer {
     private final SerialExecutor executor;

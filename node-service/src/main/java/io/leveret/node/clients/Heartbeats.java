@@ -1,12 +1,12 @@
 package io.leveret.node.clients;
 
 /**
- * Decides when to send a heartbeat, and when the client has been silent for too long. Pure; {@link #tick} is called
- * twice per interval.
+ * Decides when to send a heartbeat, and when the client has been silent for too long. Deterministic; {@link #tick} is
+ * called twice per interval.
  *
- * <p>A heartbeat is due when nothing was sent since the last tick. The client counts as gone when nothing arrived in
- * two whole intervals in a row. Intervals in which the connection was not read do not count: it is blocked, or its
- * publishes wait for answers.
+ * <p>A heartbeat is due when nothing was sent since the last tick. The client times out when nothing has arrived for
+ * two consecutive intervals. Intervals in which the socket was not read, because the connection is blocked or
+ * flow-controlled, do not count.
  */
 final class Heartbeats {
     private static final int MAX_SILENT_INTERVALS = 2;
@@ -17,10 +17,10 @@ final class Heartbeats {
     private boolean isMidInterval;
 
     /**
-     * Half an interval has passed.
+     * Advances by half an interval, and returns the action that is due.
      *
-     * @param sentFrames frames sent so far
-     * @param receivedCount a count that grows with everything received
+     * @param sentFrames the number of frames sent so far
+     * @param receivedCount a counter that increases whenever data is received
      */
     TickAction tick(long sentFrames, long receivedCount, boolean isReading) {
         boolean isSendDue = sentFrames == lastSent;
@@ -36,7 +36,6 @@ final class Heartbeats {
         return isSendDue ? TickAction.SEND : TickAction.NOTHING;
     }
 
-    /** What to do at a tick. */
     enum TickAction {
         NOTHING,
         SEND,

@@ -11,35 +11,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message bodies that one connection is receiving. A body that is not small needs memory of the {@link MessagePool}, and
- * the connection is not read while it waits for that. A body for a stalled queue draws on {@link Use#STALLED}. Used on the
- * connection's event loop.
+ * Reserves memory for the message bodies that one connection is receiving. A body above the small size needs memory
+ * from the {@link MessagePool}, and the socket is not read while it waits. A body for a stalled queue is charged to
+ * {@link Use#STALLED}. Used on the connection's event loop.
  *
- * <p>A body cannot wait while another has its memory and is incomplete, because the frames of that one come over the same
- * socket. Only the first large one can, for the overdraft. Bodies up to {@link #MAX_REGULAR_BODY_BYTES} are never refused while they have
- * {@link #MAX_REGULAR_TOTAL_BYTES} together.
+ * <p>A body must not wait while another is reserved but incomplete, because that one's frames arrive on the same
+ * socket. The exception is the first large body, which may wait for the pool's overdraft. Bodies up to
+ * {@link #MAX_REGULAR_BODY_BYTES} are never refused while their total is within {@link #MAX_REGULAR_TOTAL_BYTES}.
  *
- * <p>While others wait for memory, a client that has stopped sending loses its reservations. A slow client keeps them, as does one
- * that the node is not reading, but they move to {@link Use#STALLED}. If that is full, a slow client has a deadline.
+ * <p>While others are waiting for memory, a client that has stopped sending loses its reservations. A slow client, or
+ * one that the node is not reading, keeps them, but they move to {@link Use#STALLED}. If that is full, a slow client
+ * eventually times out.
  */
 public final class IncomingBodies {
     static final int MAX_REGULAR_BODY_BYTES = 1 << 20;
     static final long MAX_REGULAR_TOTAL_BYTES = 8L << 20;
     static final int MAX_WAIT_SECONDS = 30;
 
-    /** A client has stopped if it sends less than {@link #MIN_PROGRESS_BYTES} of its bodies in this time. */
+    /** A client counts as stopped if it sends less than {@link #MIN_PROGRESS_BYTES} of body data in this time. */
     static final int PROGRESS_TIMEOUT_SECONDS = 5;
 
-    /** One TLS record, which is the least progress that is visible on every transport. */
+    /** The size of one TLS record, which is the smallest progress visible on every transport. */
     static final int MIN_PROGRESS_BYTES = 16 << 10;
 
-    /** An upload that takes this long is slow. */
+    /** An upload that takes this long counts as slow. */
     static final int SLOW_UPLOAD_SECONDS = 2;
 
     /** How long a slow upload that cannot move to {@link Use#STALLED} may delay others. Less than {@link #MAX_WAIT_SECONDS}. */
     static final int MAX_BLOCKING_SECONDS = 20;
 
-    /** Time is counted in checks, so that a pause of the node does not count against a client. */
+    /** Check interval. Time is counted in checks, so that a pause of the node does not count against a client. */
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MessagePool pool;
@@ -71,26 +72,29 @@ public final class IncomingBodies {
         /** Whether the message would be routed to a stalled queue now. */
         boolean isDestinationStalled();
 
-        /** There is memory for the whole body. */
+        /** Called when memory for the whole body has been reserved. */
         void onBodyGranted();
 
-        /** The node has no memory for the body at present. */
+        /** Called when the node currently has no memory for the body. */
         void onBodyRefused();
 
-        /** The client has stopped, or is too slow. The listener must release the reservation, and tell the client the reason. */
+        /**
+         * Called when the client has stopped or is too slow. The listener must release the reservation, and report the
+         * reason to the client.
+         */
         void onBodyTimedOut(String reason);
     }
 
-    /** The memory for one body. */
+    /** The memory reserved for one body. */
     @FunctionalInterface
     public interface Reservation {
-        /** Reserves nothing. */
+        /** A no-op reservation. */
         Reservation NONE = () -> {};
 
-        /** Further bytes of the body have arrived. */
+        /** Called when more bytes of the body have arrived. */
         default void onReceived(int bytes) {}
 
-        /** Called once. */
+        /** Releases the memory. Must be called exactly once. */
         void release();
     }
 
@@ -98,7 +102,7 @@ public final class IncomingBodies {
      * Reserves memory for a body whose header has arrived.
      *
      * @param listener may be notified of a grant before this returns
-     * @return to be released when the body is complete, or will not be received
+     * @return the reservation, which must be released when the body is complete or abandoned
      */
     public Reservation reserve(int bytes, BodyListener listener) {
         boolean isRegular = bytes <= MAX_REGULAR_BODY_BYTES && regularBytes + bytes <= MAX_REGULAR_TOTAL_BYTES;
@@ -114,7 +118,10 @@ public final class IncomingBodies {
         return claim;
     }
 
-    /** Reports the size of the incomplete frame after a read. A slow client may take longer for a frame than the timeout. */
+    /**
+     * Records the size of the incomplete frame after a read, as a slow client may need longer than the timeout for one
+     * frame.
+     */
     public void onRead(int incompleteFrameBytes) {
         bufferedBytes = incompleteFrameBytes;
     }
@@ -123,7 +130,7 @@ public final class IncomingBodies {
         return !incompleteClaims.isEmpty();
     }
 
-    /** Decides claims in their order, until one must wait. */
+    /** Processes claims in order, until one has to wait. */
     private void processClaims() {
         while (waitingClaim == null && !pendingClaims.isEmpty()) {
             pendingClaims.remove().requestMemory();
@@ -162,7 +169,7 @@ public final class IncomingBodies {
         private final boolean isRegular;
         private final BodyListener listener;
         private boolean isStalled;
-        /** Since the claim began to wait, or was granted. */
+        /** Seconds since the claim started waiting, or since it was granted. */
         private int elapsedSeconds;
 
         private int secondsBlocking;
@@ -216,7 +223,10 @@ public final class IncomingBodies {
             listener.onBodyGranted();
         }
 
-        /** The queue may have stalled during the wait, and this may be the very memory that its other publishers gave up. */
+        /**
+         * Handles a delayed grant. If the queue stalled during the wait, the claim is retried, so that it does not take
+         * the memory that the queue's other publishers have just released.
+         */
         private void onGrantedAfterWait() {
             if (!isReleased && !isStalled && listener.isDestinationStalled()) {
                 share().release(bytes);
@@ -263,7 +273,7 @@ public final class IncomingBodies {
             }
         }
 
-        /** @param cause ends with a number of seconds */
+        /** @param cause a phrase that ends with a number of seconds, without the unit */
         private void timeOut(String cause) {
             listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes + " bytes: " + cause
                     + " s while other publishers waited for memory");

@@ -8,9 +8,9 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.net.InetAddress;
 
 /**
- * Delays the answer to a client that failed to open a connection, for as long as the {@link LoginThrottle} says. The
- * throttle bounds how many answers are delayed; {@link #cancel} frees the place when the client has left. Used on the
- * connection's event loop.
+ * Delays the response to a client that failed to open a connection, as determined by the {@link LoginThrottle}. The
+ * throttle limits how many responses are delayed at a time; {@link #cancel} frees the slot when the client disconnects.
+ * Used on the connection's event loop.
  */
 public final class LoginDelay {
     private final LoginThrottle throttle;
@@ -29,15 +29,15 @@ public final class LoginDelay {
     }
 
     /**
-     * Delays the answer to a failed login. The delay grows with the failures of the user from the client's address.
+     * Delays the response to a failed login. The delay grows with the user's failures from the client's address.
      *
-     * @param onLimitReached runs instead, at once, when too many answers are delayed already
+     * @param onLimitReached runs immediately instead if too many responses are already delayed
      */
     public void delayLoginFailure(String user, long baseDelayNanos, Runnable respond, Runnable onLimitReached) {
         delay(baseDelayNanos + throttle.delayNanos(user, clientAddress, clock.nanoTime()), respond, onLimitReached);
     }
 
-    /** @param onLimitReached runs instead, at once, when too many answers are delayed already */
+    /** @param onLimitReached runs immediately instead if too many responses are already delayed */
     public void delay(long nanos, Runnable respond, Runnable onLimitReached) {
         cancel();
         if (nanos == 0) {
@@ -50,7 +50,7 @@ public final class LoginDelay {
         }
     }
 
-    /** Drops the answer: the client has left, or another answer replaces it. */
+    /** Cancels the delayed response, because the client has disconnected or another response replaces it. */
     public void cancel() {
         timer.cancel();
         if (holdsSlot) {

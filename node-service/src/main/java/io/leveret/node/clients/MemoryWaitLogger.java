@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs who holds the memory while a publisher waits for it for long, at most once a minute. Owned by its executor. */
+/**
+ * Logs the largest memory holders when a publisher waits a long time for memory, at most once a minute. Owned by its
+ * executor.
+ */
 public final class MemoryWaitLogger {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWaitLogger.class);
     private static final int CHECK_SECONDS = 5;
@@ -33,7 +36,7 @@ public final class MemoryWaitLogger {
         this.executor = executor;
     }
 
-    /** Checks periodically for as long as the executor runs. */
+    /** Starts periodic checks, which continue until the executor stops. */
     public static void start(MessagePool pool, ConnectionRegistry connections, SerialExecutor executor) {
         executor.execute(new MemoryWaitLogger(pool, connections, executor)::check);
     }

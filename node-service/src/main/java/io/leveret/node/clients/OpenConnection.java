@@ -6,61 +6,61 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** An open client connection as the {@link ConnectionRegistry} sees it: what it can list, block and close. */
+/** The interface through which the {@link ConnectionRegistry} lists, blocks and closes a client connection. */
 public interface OpenConnection {
-    /** Runs the methods that must be called on the connection's event loop. */
+    /** Returns the executor of the connection's event loop. */
     SerialExecutor executor();
 
-    /** The name in listings. Any thread. */
+    /** Returns the connection's name in listings. May be called from any thread. */
     default String name() {
         return endpoints().name();
     }
 
-    /** The client's address and the node's. Any thread. */
+    /** Returns the addresses of the client and the node. May be called from any thread. */
     Endpoints endpoints();
 
-    /** Null until the client has opened a vhost. Any thread. */
+    /** Returns the context, or null until the client has opened a vhost. May be called from any thread. */
     @Nullable
     ConnectionContext context();
 
-    /** The user who logged in. Any thread. */
+    /** Returns the name of the logged-in user. May be called from any thread. */
     default String user() {
         ConnectionContext connectionContext = context();
         return connectionContext == null ? "" : connectionContext.login().user().value();
     }
 
-    /** The id under which the connection owns exclusive queues. Any thread. */
+    /** Returns the id under which the connection owns exclusive queues. May be called from any thread. */
     default String owner() {
         ConnectionContext connectionContext = context();
         return connectionContext == null ? "" : connectionContext.owner();
     }
 
-    /** Whether the client has opened this vhost. Any thread. */
+    /** Whether the client has opened the given vhost. May be called from any thread. */
     default boolean isInVhost(VhostName vhost) {
         ConnectionContext connectionContext = context();
         return connectionContext != null && connectionContext.vhost().name().equals(vhost);
     }
 
-    /** Whether it is the replication link of another cluster. */
+    /** Whether the connection is another cluster's replication link. */
     boolean isReplicating();
 
-    /** Whether the client is notified when the node cancels one of its consumers. On the connection's event loop. */
+    /** Whether the client is notified when the node cancels one of its consumers. Called on the event loop. */
     default boolean supportsCancelNotify() {
         return true;
     }
 
-    /** On the connection's event loop. */
+    /** Must be called on the connection's event loop. */
     ConnectionStatistics statistics();
 
-    /** One entry for each channel. On the connection's event loop. */
+    /** Returns one entry per channel. Must be called on the connection's event loop. */
     List<ChannelStatistics> channelStatistics();
 
-    /** The last alarm has been cleared: the connection may publish again. On the connection's event loop. */
+    /** Lets the connection publish again once the last alarm is cleared. Must be called on its event loop. */
     void unblock();
 
-    /** Closes the connection with reply code 320. On the connection's event loop. */
+    /** Closes the connection with reply code 320. Must be called on its event loop. */
     void forceClose(String reason);
 
-    /** Completes when the socket is closed. Any thread. */
+    /** Returns a stage that completes when the socket is closed. May be called from any thread. */
     CompletionStage<Void> closeFuture();
 }

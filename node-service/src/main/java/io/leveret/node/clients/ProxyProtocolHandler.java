@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the start of a connection, and its TLS handshake, until the header of the PROXY protocol has named the client. A
- * trusted proxy must send a header, and nobody else may. Used on the socket's event loop. Bound: one header.
+ * Delays the start of a connection and its TLS handshake until the PROXY protocol header has identified the client.
+ * Trusted proxies must send a header, and other peers must not. Used on the socket's event loop. Bound: one header.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
     private static final int HEADER_TIMEOUT_SECONDS = 5;
 
-    /** Of the optional fields of version 2, which are not used. */
+    /** Maximum size of the optional TLV fields of version 2, which are ignored. */
     private static final int MAX_TLV_BYTES = 4_096;
 
     private final Networks trustedProxies;
@@ -35,7 +35,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private boolean isFromProxy;
     private boolean isRefused;
 
-    /** @param addHandlers appends the handlers that get what follows the header */
+    /** @param addHandlers appends the handlers for the data that follows the header */
     ProxyProtocolHandler(Networks trustedProxies, Runnable addHandlers) {
         this.trustedProxies = trustedProxies;
         this.addHandlers = addHandlers;
@@ -70,7 +70,10 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The codec waits for 13 bytes, but an AMQP client waits for an answer after 8. So the first byte decides. */
+    /**
+     * Detects a header by its first byte, because the codec needs 13 bytes but an AMQP client sends only 8 before
+     * waiting for a response.
+     */
     private void onFirstBytes(ChannelHandlerContext ctx, ByteBuf in) {
         byte first = in.getByte(in.readerIndex());
         boolean isHeader = first == 'P' || first == '\r';
@@ -91,7 +94,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Other headers, such as those of health checks, leave the addresses of the socket. */
+    /** Applies the proxied TCP addresses. Other headers, such as those of health checks, are ignored. */
     private static void applyAddresses(ChannelHandlerContext ctx, HAProxyMessage header) {
         HAProxyProxiedProtocol protocol = header.proxiedProtocol();
         if (protocol == HAProxyProxiedProtocol.TCP4 || protocol == HAProxyProxiedProtocol.TCP6) {
@@ -108,7 +111,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         return NetUtil.createInetAddressFromIpAddressString(ipLiteral);
     }
 
-    /** A client on the loopback address of another machine must not count as local for {@code loopback_users}. */
+    /** Substitutes a remote proxy's address for a loopback client's, which must not pass {@code loopback_users}. */
     static InetAddress effectiveClientAddress(InetAddress reported, InetAddress proxy) {
         return reported.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : reported;
     }
@@ -142,7 +145,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Also when the socket has closed. */
+    /** Cancels the timeout. Also called when the socket closes. */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         if (timeout != null) {

@@ -1,13 +1,12 @@
 package io.leveret.node.clients;
 
 /**
- * How many messages were published to an exchange.
+ * The publish counts of an exchange.
  *
- * @param publishIn messages that were published to it
- * @param publishOut copies that queues received; a message that is routed to three queues counts three times
+ * @param publishIn messages published to the exchange
+ * @param publishOut copies that queues received; a message routed to three queues counts three times
  */
 public record PublishCounts(long publishIn, long publishOut) {
-    /** The sum of both. */
     public PublishCounts plus(PublishCounts other) {
         return new PublishCounts(publishIn + other.publishIn, publishOut + other.publishOut);
     }

@@ -9,22 +9,24 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the unconfirmed publishes of one connection, and the size of its transactions. Used on the connection's event loop.
+ * Limits the unconfirmed publishes of one connection, and the size of its transactions. Used on the connection's event
+ * loop.
  *
- * <p>The connection pauses when the window is full, and resumes when it is half empty, so that it does not stop and start with
- * every response. While the publishers of the whole node exceed their part of the {@link MessagePool}, or the journal is congested,
- * the window shrinks to {@link PublishMemory#STEP_BYTES} or a single publish. So no connection stops for ever.
+ * <p>The connection pauses when the window is full, and resumes when it is half empty, so that it does not stop and
+ * start with every response. While the publishers of the whole node exceed their share of the {@link MessagePool}, or
+ * the journal is congested, the window shrinks to {@link PublishMemory#STEP_BYTES} or a single publish, so every
+ * connection still makes progress.
  */
 public final class PublishWindow {
-    /** About 8 MiB of messages of 1 KB: more than an event loop hands over and a group commit writes at a time. */
+    /** Maximum unconfirmed publishes. At 1 KB each, this exceeds what one hand-over or group commit processes. */
     public static final int MAX_MESSAGES = 8192;
 
-    /** A message counts once for each of its queues. A larger publish is accepted alone. */
+    /** Maximum unconfirmed bytes, counting a message once per queue. A single publish may exceed it. */
     public static final long MAX_BYTES = 16L << 20;
 
     /**
-     * All transactions of a connection may hold this much. A transaction that needs more fails: it cannot slow the
-     * client down.
+     * Maximum bytes buffered by a connection's transactions. Beyond it a transaction fails, as it cannot apply
+     * backpressure.
      */
     static final long MAX_TRANSACTION_BYTES = 64L << 20;
 
@@ -38,7 +40,7 @@ public final class PublishWindow {
     private boolean isLastDestinationStalled;
     private long transactionBytes;
 
-    /** @param isCongested true while the journal has more to write than the disk keeps up with */
+    /** @param isCongested true while the disk cannot keep up with the journal */
     public PublishWindow(MessagePool pool, BooleanSupplier isCongested, SerialExecutor executor) {
         this.pool = pool;
         this.isCongested = isCongested;
@@ -59,7 +61,7 @@ public final class PublishWindow {
         return memory;
     }
 
-    /** Brings the pool up to date. */
+    /** Reports the current charges to the pool. */
     public void syncWithPool() {
         memory.syncWithPool();
     }
@@ -85,19 +87,19 @@ public final class PublishWindow {
         return charge;
     }
 
-    /** One of several queues has responded to a publish. */
+    /** Removes one copy of a publish after one of its queues has responded. */
     public void removeCopy(Charge charge) {
         workBytes -= charge.messageBytes();
         charge.releaseCopy();
     }
 
-    /** Takes a publish out of the window. It counts for the node until its charge is released. */
+    /** Removes a publish from the window. It still counts against the node's pool until its charge is released. */
     public void remove(Charge charge) {
         messageCount--;
         workBytes -= charge.workBytes();
     }
 
-    /** Holds a message for a transaction. @return null, or the reason why the message cannot be held */
+    /** Reserves memory for a message in a transaction. Returns null on success, or else the reason for the refusal. */
     public @Nullable String reserveForTransaction(int messageBytes) {
         if (transactionBytes > 0 && transactionBytes + messageBytes > MAX_TRANSACTION_BYTES) {
             return "this connection's transactions hold more than " + MAX_TRANSACTION_BYTES + " bytes";
@@ -110,7 +112,7 @@ public final class PublishWindow {
         return null;
     }
 
-    /** A transaction no longer holds messages of this size. */
+    /** Releases memory reserved for a transaction. */
     public void releaseForTransaction(long messageBytes) {
         if (messageBytes > 0) {
             transactionBytes -= messageBytes;
@@ -140,7 +142,7 @@ public final class PublishWindow {
         return messageCount;
     }
 
-    /** All that the connection holds in the pool, including its transactions. */
+    /** Returns all bytes that the connection holds in the pool, including those of its transactions. */
     long memoryBytes() {
         return memory.bytes() + transactionBytes;
     }

@@ -17,7 +17,9 @@ public final class PublisherBlocker {
     private final Consumer<@Nullable String> clientNotifier;
     private @Nullable CompletableFuture<Void> unblocked;
 
-    /** @param clientNotifier gets the reason, and null at the end */
+    /**
+     * @param clientNotifier notifies the client, with the reason when it is blocked and with null when it is unblocked
+     */
     public PublisherBlocker(
             ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> clientNotifier) {
         this.registry = registry;
@@ -35,12 +37,12 @@ public final class PublisherBlocker {
         }
     }
 
-    /** Completes when the connection may publish again; null if it may now. */
+    /** Returns a stage that completes when the connection is unblocked, or null if it is not blocked. */
     public @Nullable CompletionStage<Void> whenUnblocked() {
         return unblocked;
     }
 
-    /** An alarm is cleared, perhaps not the last one. */
+    /** Called when an alarm is cleared. Unblocks the connection unless another alarm or a switchover remains. */
     public void onAlarmCleared() {
         CompletableFuture<Void> future = unblocked;
         if (future != null && registry.blockedReason(vhost) == null) {

@@ -4,8 +4,8 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Makes the pauses that {@link ReadCoalescingPolicy} asks for. A pause ends early when the client is sent something, such as a
- * confirm, because it may have waited for that. Used on the connection's event loop.
+ * Applies the pauses that {@link ReadCoalescingPolicy} decides on. A pause ends early when something such as a confirm
+ * is sent to the client, which may have been waiting for it. Used on the connection's event loop.
  */
 public final class ReadCoalescer {
     private final ReadingGate readingGate;
@@ -21,7 +21,7 @@ public final class ReadCoalescer {
         this.policy = new ReadCoalescingPolicy(clock.nanoTime());
     }
 
-    /** The frames of a read of this size are handled. */
+    /** Called after the frames from a read of this size have been handled. */
     public void afterRead(int bytes) {
         if (bytes > 0 && readingGate.publishCount() != lastPublishCount) {
             lastPublishCount = readingGate.publishCount();

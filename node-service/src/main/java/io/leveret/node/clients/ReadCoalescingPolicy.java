@@ -3,29 +3,30 @@ package io.leveret.node.clients;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a fast publisher is read once a millisecond, and not once for each message. Most clients write each publish
- * by itself. A node that keeps up with them pays a wake-up, a frame to each mirror and an fsync for very few messages.
+ * Decides when to read from a fast publisher once per millisecond instead of once per message. Most clients write each
+ * publish separately, so a node that keeps up with them pays for a wake-up, a frame to each mirror and an fsync every
+ * few messages.
  *
  * <pre>
- * reads at once --(a period with many publishes)--> pauses after each read --(a period with fewer)--> reads at once
+ * no pauses --(a period with many publishes)--> pause after each read --(a period with fewer)--> no pauses
  * </pre>
  *
- * <p>A client that slows down during the pauses waits for its own messages. It is then read at once for a number of
- * periods, which doubles each time. Pure; one thread.
+ * <p>A client that slows down during the pauses is presumably waiting for its own messages. Pauses are then suspended
+ * for a number of periods, which doubles each time. Deterministic; not thread-safe.
  */
 final class ReadCoalescingPolicy {
-    /** The longest pause. */
+    /** Maximum duration of a pause. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long PERIOD_NANOS = 20 * PAUSE_NANOS;
 
-    /** With fewer publishes in the time of a pause, it would save too little. */
+    /** Minimum number of publishes per pause interval for pausing to be worthwhile. */
     private static final int MIN_PUBLISHES = 8;
 
-    /** A read of this size is a good batch, and more may wait behind it. */
+    /** A read of this size is already a good batch and more data may be waiting, so no pause follows it. */
     private static final int FULL_READ_BYTES = 32 << 10;
 
-    /** Pauses end when the rate falls below this part of what it was without them. */
+    /** Pausing stops when the publish rate falls below this fraction of the rate without pauses. */
     private static final double MIN_RATE_RATIO = 0.6;
 
     private static final int MAX_BACKOFF_PERIODS = 64;
@@ -42,9 +43,9 @@ final class ReadCoalescingPolicy {
     }
 
     /**
-     * A read has brought publishes.
+     * Records a read that contained publishes.
      *
-     * @param publishes the number of all publishes of the connection so far
+     * @param publishes the connection's total number of publishes so far
      * @return whether to pause before the next read
      */
     boolean recordRead(long nowNanos, long publishes, int readBytes) {
@@ -57,7 +58,7 @@ final class ReadCoalescingPolicy {
         return isPausing && readBytes < FULL_READ_BYTES;
     }
 
-    /** @param rate publishes in the time of a pause */
+    /** @param rate publishes per pause interval */
     private void evaluatePeriod(double rate) {
         if (!isPausing) {
             backoffPeriods = Math.max(0, backoffPeriods - 1);

@@ -10,26 +10,26 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the socket of a connection is read. Used on the connection's event loop. Reading stops while
  *
  * <ul>
- *   <li>the {@link PublishWindow} is full, until it is half empty;
- *   <li>a publish waits for memory for its copies;
- *   <li>an alarm blocks the connection;
- *   <li>a channel has too many commands waiting, until it has none;
- *   <li>a body waits for memory ({@link IncomingBodies});
- *   <li>the client leaves too much unread ({@link SlowClientMonitor}).
+ * <li>the {@link PublishWindow} is full, until it is half empty;
+ * <li>a publish waits for memory for its copies;
+ * <li>an alarm blocks the connection;
+ * <li>a channel has too many commands waiting, until it has none;
+ * <li>a body waits for memory ({@link IncomingBodies});
+ * <li>the client has too much unread data ({@link SlowClientMonitor}).
  * </ul>
  *
- * In the first two cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read undecoded.
- * A connection that is closing is always read, because it waits for the client's close-ok.
+ * In the first two cases the connection is {@linkplain #isPaused paused}: it also leaves the rest of its last read
+ * undecoded. A connection that is closing is always read, because it waits for the client's close-ok.
  */
 public final class ReadingGate {
     private final Channel socket;
     private final PublishWindow window;
-    /** One for each channel that is suspended until the window opens. */
+    /** One listener per channel that is suspended until the window opens. */
     private final List<Runnable> windowListeners = new ArrayList<>(0);
 
     private int fullBacklogCount;
     private int publishesAwaitingCopies;
-    /** The socket is not read until these have run, or undecoded bytes would pile up. */
+    /** Number of pending resume tasks. The socket is not read until they have run, or undecoded bytes would pile up. */
     private int scheduledResumes;
 
     private boolean isReplaying;
@@ -48,12 +48,11 @@ public final class ReadingGate {
         this.window = window;
     }
 
-    /** The number of publishes so far. */
     long publishCount() {
         return publishCount;
     }
 
-    /** Begins a pause of {@link ReadCoalescer}, which is too short to count as a stop. @param timer ends it at the latest */
+    /** Starts a {@link ReadCoalescer} pause, which is too short to count as a stop. The timer ends it at the latest. */
     void pause(Cancellable timer) {
         if (pauseTimer == null) {
             pauseTimer = timer;
@@ -102,7 +101,7 @@ public final class ReadingGate {
         return isWindowClosed;
     }
 
-    /** A publish starts to wait for memory for its copies. */
+    /** Called when a publish starts waiting for memory for its copies. */
     public void onCopyWaitStarted() {
         publishesAwaitingCopies++;
         updateAutoRead();
@@ -124,18 +123,18 @@ public final class ReadingGate {
         });
     }
 
-    /** Whether the connection must not decode further frames. It gets the remaining bytes again when the pause ends. */
+    /** Whether the connection must stop decoding frames. The remaining bytes are replayed when the pause ends. */
     public boolean isPaused() {
         return !isClosing && (isWindowClosed || publishesAwaitingCopies > 0);
     }
 
-    /** Whether a pause holds back a publish, or the bytes that are left in the buffer. */
+    /** Whether a pause is holding back a publish, or the bytes left in the buffer. */
     public boolean hasPausedInput(boolean hasBufferedBytes) {
         boolean isReplayDue = isWindowClosed || scheduledResumes > (isReplaying ? 1 : 0);
         return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
     }
 
-    /** Whether a decoded publish waits for the window, or for memory for its copies. */
+    /** Whether a decoded publish is waiting for the window, or for memory for its copies. */
     boolean hasWaitingPublish() {
         return publishesAwaitingCopies > 0 || !windowListeners.isEmpty();
     }
@@ -144,7 +143,7 @@ public final class ReadingGate {
         return isBodyWaiting || publishesAwaitingCopies > 0;
     }
 
-    /** How often reading has stopped. */
+    /** Returns the number of times that reading has stopped. */
     long stopCount() {
         return stopCount;
     }
@@ -154,7 +153,7 @@ public final class ReadingGate {
         updateAutoRead();
     }
 
-    /** A body begins (true) or ends to wait for memory. */
+    /** Sets whether a body is waiting for memory. */
     void setBodyWaiting(boolean isWaiting) {
         if (isBodyWaiting != isWaiting) {
             isBodyWaiting = isWaiting;
@@ -162,7 +161,7 @@ public final class ReadingGate {
         }
     }
 
-    /** The client leaves too much unread (true), or no longer does. */
+    /** Sets whether the client has too much unread data. */
     void setSlowReader(boolean isSlow) {
         isSlowReader = isSlow;
         updateAutoRead();
@@ -173,14 +172,14 @@ public final class ReadingGate {
         updateAutoRead();
     }
 
-    /** The connection gets what it had read before it was blocked. */
+    /** Resumes reading, and replays the bytes that were read before the connection was blocked. */
     void unblock() {
         isBlocked = false;
         updateAutoRead();
         replay();
     }
 
-    /** The connection gets the bytes again that it has left in the buffer. */
+    /** Passes the undecoded bytes in the buffer to the connection again. */
     public void replay() {
         SocketHandler.replay(socket);
     }
@@ -206,7 +205,7 @@ public final class ReadingGate {
     }
 
     /**
-     * The state of a running connection for listings: running, blocking, blocked or flow.
+     * Returns the state of a running connection for listings: running, blocking, blocked or flow.
      *
      * @param hasAlarm whether there is an alarm, which blocks the connection at its next publish
      */

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The frames of one connection that its socket cannot accept yet, in order. They count against {@link DeliveryMemory}. If others
- * need that memory and the client does not catch up within one check interval, they move to the {@link SendSpool}. So no client,
- * however slow, delays the deliveries to others for longer than that. If the spool is full, fails or hangs, a client that blocks
- * others is disconnected after a few seconds.
+ * Queues the frames of one connection that its socket cannot accept yet. They count against {@link DeliveryMemory}. If
+ * others need that memory and the client does not catch up within one check interval, the frames move to the
+ * {@link SendSpool}, so no slow client delays other deliveries for longer than that. If the spool is full, fails or
+ * hangs, a client that blocks others is disconnected after a few seconds.
  *
  * <pre>
  * socket ◄── spooled ◄── in memory ◄── add
@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 final class SendBacklog {
     private static final Logger LOG = LoggerFactory.getLogger(SendBacklog.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** How long a client may block others while its frames cannot move to the spool. */
+    /** Number of checks for which a client may block others while its frames cannot move to the spool. */
     private static final long MAX_BLOCKING_CHECKS = TimeUnit.SECONDS.toNanos(3) / CHECK_NANOS;
-    /** A smaller backlog gets twice the time, because disconnecting the large ones usually suffices. */
+    /** Backlogs below this size get twice the time, because disconnecting the large ones usually suffices. */
     private static final int LARGE_BACKLOG_BYTES = 1 << 20;
 
     private static final int SPOOL_BUFFER_BYTES = 256 << 10;
@@ -56,7 +56,7 @@ final class SendBacklog {
     private boolean isFailureLogged;
     private boolean isClosed;
 
-    /** The connection. */
+    /** Callbacks to the connection that owns the backlog. */
     interface Owner {
         String name();
 
@@ -68,7 +68,7 @@ final class SendBacklog {
         void disconnect(String reason);
     }
 
-    /** Encodes a large body piece by piece. */
+    /** Encodes a large body in chunks. */
     @FunctionalInterface
     interface Encoder {
         int write(ByteBuf target, int offset);
@@ -94,7 +94,7 @@ final class SendBacklog {
     private static final class SpooledFrames {
         private final SendSpool.Entry entry;
         private final int unreadBytes;
-        /** The frames, if the file could not be written. */
+        /** The frames, retained in memory if the write to the spool failed. */
         private @Nullable ByteBuf unwrittenFrames;
 
         SpooledFrames(SendSpool.Entry entry, int unreadBytes) {
@@ -113,12 +113,12 @@ final class SendBacklog {
         return inMemory.isEmpty() && spooled.isEmpty();
     }
 
-    /** The bytes in memory and on disk, except those of a large body that is being sent. */
+    /** Returns the bytes queued in memory and on disk, excluding a large body that is currently being sent. */
     long unreadBytes() {
         return unreadBytes;
     }
 
-    /** Takes ownership of the buffer. */
+    /** Appends encoded frames, and takes ownership of the buffer. */
     void add(ByteBuf frames) {
         if (isClosed) {
             frames.release();
@@ -146,7 +146,7 @@ final class SendBacklog {
         spool.memory().addBacklog(delta);
     }
 
-    /** Removes the next frames. Returns null if there are none, or while they are read from disk. */
+    /** Removes and returns the next frames, or null if there are none or they are still being read from disk. */
     @Nullable
     ByteBuf poll(int bufferBytes) {
         if (!spooled.isEmpty()) {
@@ -289,7 +289,7 @@ final class SendBacklog {
         }
     }
 
-    /** Appends the first item, or a piece of it, to the buffer. Returns how much of {@link #unreadBytes} has moved. */
+    /** Moves the first item, or a chunk of it, into the buffer. Returns how much of {@link #unreadBytes} was moved. */
     private int moveFirst(ByteBuf target) {
         Item first = inMemory.element();
         if (first instanceof LargeBody largeBody) {
@@ -313,7 +313,7 @@ final class SendBacklog {
         spill();
     }
 
-    /** Keeps the frames in memory, so a client that reads still gets them. */
+    /** Keeps the frames in memory, so that the client still receives them if it resumes reading. */
     private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable failure) {
         pendingWrites--;
         if (!spooled.contains(failed) || (failed == spooled.peek() && loadedFrames != null)) {
@@ -332,7 +332,7 @@ final class SendBacklog {
     }
 
     /**
-     * Drops everything, and all that is added later. Idempotent.
+     * Discards all queued frames, and any that are added later. Idempotent.
      *
      * @param leadingFramesConsumer takes ownership of the encoded frames that precede any large body or spooled entry
      */

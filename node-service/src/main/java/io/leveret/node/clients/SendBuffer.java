@@ -16,29 +16,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the frames of one connection. Used on the connection's event loop.
  *
- * <p>Frames are encoded into buffers. These go to the socket at the end of the batch, so that all frames of a
- * batch need one system call. A large body is encoded piece by piece, as the socket accepts it. What the socket cannot
+ * <p>Frames are encoded into buffers, which are flushed to the socket at the end of the batch, so that a batch needs
+ * only one system call. A large body is encoded in chunks as the socket accepts them. Data that the socket cannot
  * accept waits in the {@link SendBacklog}.
  *
- * <p>Bound: {@link #isWritable} turns false when the buffer, or the bytes that the socket has not accepted, pass a
- * high-water mark; queues then deliver no more. Answers to the client's own requests are sent all the same, and {@link
- * SlowClientMonitor} stops the requests. While {@link DirectMemory} is scarce, the mark is much lower: thousands of clients
- * that do not read must leave memory for the others.
+ * <p>Bound: {@link #isWritable} becomes false when the buffer or the socket's pending bytes exceed a high-water mark,
+ * and queues then stop delivering. Responses to the client's own requests are still sent, and {@link SlowClientMonitor}
+ * throttles those requests. While {@link DirectMemory} is scarce, the mark is much lower, so that thousands of clients
+ * that do not read cannot exhaust it.
  */
 public final class SendBuffer implements SlowClientMonitor.OutputCounters {
-    /** Large enough for one system call to be cheap per message, small enough to stay in the cache. */
+    /** Large enough to amortise a system call over many messages, and small enough to stay in the CPU cache. */
     private static final int MAX_BUFFER_BYTES = 256 << 10;
 
     private static final int MIN_BUFFER_BYTES = 4 << 10;
-    /** The largest buffer while memory is scarce. */
+    /** Maximum buffer size while direct memory is scarce. */
     private static final int LOW_MEMORY_BUFFER_BYTES = 16 << 10;
 
     private static final WriteBufferWaterMark DEFAULT_WATER_MARKS = new WriteBufferWaterMark(128 << 10, 512 << 10);
     private static final WriteBufferWaterMark LOW_MEMORY_WATER_MARKS =
             new WriteBufferWaterMark(LOW_MEMORY_BUFFER_BYTES / 2, LOW_MEMORY_BUFFER_BYTES);
-    /** A body of this size or more is encoded as the socket accepts it. */
+    /** A body of at least this size is encoded incrementally, as the socket accepts it. */
     public static final int LARGE_BODY_BYTES = 512 << 10;
-    /** A fast socket must not occupy the event loop for longer. */
+    /** Maximum backlog writes per flush, so that a fast socket does not monopolise the event loop. */
     private static final int MAX_DRAINS_PER_FLUSH = 8;
 
     private final Channel socket;
@@ -64,7 +64,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
 
     /** Encodes a large body. */
     public interface BodyEncoder {
-        /** Writes one piece, which begins at this offset of the body. @return where the next begins */
+        /** Writes one chunk starting at the given body offset, and returns the offset of the next chunk. */
         int write(ByteBuf target, int offset);
     }
 
@@ -91,8 +91,8 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     }
 
     /**
-     * @param readingGate is stopped while the client leaves too much unread
-     * @param writableCallback runs on the loop when queues may deliver more after {@link #isWritable} was false
+     * @param readingGate stopped while the client has too much unread data
+     * @param writableCallback runs on the loop when queues may deliver again after {@link #isWritable} was false
      * @param closeConnection closes the connection; runs on the loop, with the reason for the log
      */
     public SendBuffer(
@@ -116,12 +116,12 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
                 () -> closeConnection.accept("is not reading from its socket (send timeout)"));
     }
 
-    /** Whether the client has left so much unread that its commands must wait. */
+    /** Whether the client has so much unread data that its commands must wait. */
     public boolean isSlowReader() {
         return slowClientMonitor.isBacklogged();
     }
 
-    /** Whether queues may deliver more. Any thread; the answer may be outdated at once. */
+    /** Whether queues may deliver more. May be called from any thread, so the result is only a hint. */
     public boolean isWritable() {
         return !isFull && !hasBacklog && socket.isWritable();
     }
@@ -134,7 +134,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         slowClientMonitor.checkBacklog();
     }
 
-    /** Sends the buffer, then closes the socket. Frames that wait on disk or behind a large body are dropped. */
+    /** Sends the buffer, then closes the socket. Frames that are queued on disk or behind a large body are dropped. */
     public void flushAndClose() {
         backlog.close(this::write);
         hasBacklog = false;
@@ -142,7 +142,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         socket.writeAndFlush(socket.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Sends everything, then the end of the stream. The socket can still be read. */
+    /** Sends all pending frames, and then shuts down the output. The socket can still be read. */
     public void shutDownWhenSent() {
         isShutdownPending = true;
         onFrameWritten();
@@ -155,7 +155,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         sent.addListener(ignored -> ((DuplexChannel) socket).shutdownOutput());
     }
 
-    /** Drops everything: the socket is closed. */
+    /** Discards all pending frames after the socket has closed. */
     public void discard() {
         isShutdownPending = false;
         slowClientMonitor.stop();
@@ -171,7 +171,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         return sentBytes;
     }
 
-    /** What was sent, without what waits in the socket's queue. The first buffer there can be sent in part. */
+    /** Returns the bytes that the socket has accepted, including the sent part of its first queued buffer. */
     @Override
     public long acceptedBytes() {
         var pending = socket.unsafe().outboundBuffer();
@@ -184,16 +184,16 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         return unflushedBytes + backlog.unreadBytes() + (pending == null ? 0 : pending.totalPendingWriteBytes());
     }
 
-    /** As {@link #openBuffer()}, for about so many bytes. */
+    /** Like {@link #openBuffer()}, but starts a new buffer if the current one lacks capacity for {@code bytes}. */
     public ByteBuf openBuffer(int bytes) {
         ByteBuf current = buffer;
         if (current != null && current.writableBytes() < bytes) {
-            finishBuffer(); // a buffer that grows is copied
+            finishBuffer(); // growing the buffer would copy it
         }
         return openBuffer();
     }
 
-    /** The buffer for the next frame. {@link #onFrameWritten} must follow. */
+    /** Returns the buffer to write the next frame to. {@link #onFrameWritten} must follow. */
     public ByteBuf openBuffer() {
         ByteBuf current = buffer;
         if (current == null) {
@@ -203,7 +203,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         return current;
     }
 
-    /** Without memory for it, this client is disconnected, and the others go on. */
+    /** Allocates a direct buffer. If direct memory is exhausted, disconnects only this client. */
     private ByteBuf allocate(int bytes) {
         try {
             return socket.alloc().directBuffer(bytes);
@@ -235,7 +235,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         }
     }
 
-    /** Hands the buffer to the socket, without a system call yet. */
+    /** Passes the current buffer to the socket or the backlog, without flushing. */
     private void finishBuffer() {
         ByteBuf finished = buffer;
         if (finished == null) {
@@ -243,7 +243,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         }
         buffer = null;
         int bytes = finished.readableBytes();
-        // The next batch is probably like this one.
+        // Assume that the next batch will be of a similar size.
         nextCapacity =
                 Math.max(MIN_BUFFER_BYTES, Math.min(maxBufferBytes, Integer.highestOneBit(unflushedBytes + bytes) * 2));
         if (backlog.isEmpty() && (socket.isWritable() || backlog.isClosed())) {
@@ -263,7 +263,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         socket.write(frames, socket.voidPromise());
     }
 
-    /** Writes the backlog until the socket is full. Returns false if it has no more frames for now. */
+    /** Writes the backlog until the socket is full. Returns false if the backlog has no more frames available. */
     private boolean drainBacklog() {
         boolean hasMore = !backlog.isEmpty();
         while (hasMore && socket.isWritable()) {
@@ -277,7 +277,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         return hasMore;
     }
 
-    /** The socket accepts more bytes again. @return whether queues may deliver more */
+    /** Called when the socket becomes writable again. Returns whether queues may deliver more. */
     public boolean onSocketWritable() {
         if (!backlog.isEmpty()) {
             flush();
@@ -308,7 +308,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         }
         isFull = false;
         if ((wasFull || hadBacklog) && isWritable()) {
-            // Runs as a task of its own, so that one fast consumer does not occupy the event loop.
+            // Run as a separate task, so that one fast consumer does not monopolise the event loop.
             executor.execute(writableCallback);
         }
         slowClientMonitor.onFlushed();

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Temporary files for the frames that slow clients have not read yet, one for each buffer. They are never fsynced or recovered,
- * and are open only during an operation, so they need no file descriptor for each client.
+ * Spools frames that slow clients have not read yet to temporary files, one per buffer. The files are never fsynced or
+ * recovered, and are open only during an operation, so a client does not tie up a file descriptor.
  *
- * <p>Thread-safe. Bound: a quarter of the free disk space above the limit of the disk alarm.
+ * <p>Thread-safe. Bound: a quarter of the free disk space above the disk alarm limit.
  */
 public final class SendSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SendSpool.class);
@@ -42,13 +42,13 @@ public final class SendSpool implements AutoCloseable {
     /** Used only by the worker. */
     private final byte[] chunk = new byte[64 << 10];
 
-    /** Every operation deletes these first, so none is left if the worker rejects a task. */
+    /** Files to delete. Every operation drains this queue first, so no file leaks if the worker rejects a task. */
     private final Queue<Entry> pendingDeletes = new ConcurrentLinkedQueue<>();
 
     /** Guarded by this. */
     private boolean isClosed;
 
-    /** One file. */
+    /** Handle for one spool file. */
     static final class Entry {
         private final long number;
         private final int bytes;
@@ -72,7 +72,7 @@ public final class SendSpool implements AutoCloseable {
     /**
      * @param memory accounts for the frames that are not in a file
      * @param worker runs the file operations, in order
-     * @param freeDiskBytes the free space above the limit of the disk alarm; may be negative
+     * @param freeDiskBytes the free space above the disk alarm limit; may be negative
      */
     public SendSpool(DeliveryMemory memory, Path directory, Executor worker, LongSupplier freeDiskBytes) {
         this.memory = memory;
@@ -81,7 +81,7 @@ public final class SendSpool implements AutoCloseable {
         this.freeDiskBytes = freeDiskBytes;
     }
 
-    /** Deletes the files of an earlier run. Blocks. */
+    /** Deletes the files left over from a previous run. Blocks. */
     public void clear() throws IOException {
         if (Files.isDirectory(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -107,13 +107,13 @@ public final class SendSpool implements AutoCloseable {
         return spooledBytes.get() < freeDiskBytes.getAsLong() / DISK_SHARE_DIVISOR;
     }
 
-    /** Allocates an entry, which must be deleted later. */
+    /** Allocates an entry, which the caller must eventually delete. */
     Entry newEntry(int entryBytes) {
         spooledBytes.addAndGet(entryBytes);
         return new Entry(lastFileNumber.incrementAndGet(), entryBytes);
     }
 
-    /** The caller must not use the buffer before the stage completes. */
+    /** Writes the frames to the entry's file. The caller must not use the buffer until the stage completes. */
     CompletionStage<Void> write(Entry entry, ByteBuf frames) {
         return submit(() -> {
             if (entry.isDeleted) {
@@ -132,7 +132,7 @@ public final class SendSpool implements AutoCloseable {
         });
     }
 
-    /** Fills an empty buffer. The caller must not use it before the stage completes. */
+    /** Reads the entry's file into an empty buffer, which the caller must not use until the stage completes. */
     CompletionStage<Void> read(Entry entry, ByteBuf target) {
         return submit(() -> {
             try (InputStream file = new FileInputStream(path(entry).toFile())) {

@@ -3,22 +3,22 @@ package io.leveret.node.clients;
 import io.leveret.node.runtime.HeapBudget;
 
 /**
- * The limits of one node.
+ * Per-node limits on clients.
  *
- * @param maxConnections open connections; negative: no limit
- * @param maxChannels open channels of all connections; negative: no limit
- * @param maxMessageBytes the largest message body
- * @param maxClientBytes the estimated heap of all connections, channels and consumers
+ * @param maxConnections maximum number of open connections; negative for no limit
+ * @param maxChannels maximum number of open channels across all connections; negative for no limit
+ * @param maxMessageBytes maximum size of a message body
+ * @param maxClientBytes maximum estimated heap usage of all connections, channels and consumers
  */
 public record ServerLimits(
         long maxConnections, long maxChannels, int maxMessageBytes, long maxClientBytes, ConsumerLimits consumers) {
-    /** The highest value of {@code maxMessageBytes}: a larger body fits into no frame between nodes. */
+    /** Upper bound for {@code maxMessageBytes}. A larger body would not fit into an inter-node frame. */
     public static final int MESSAGE_BYTES_HARD_LIMIT = 128 << 20;
 
     /**
-     * RabbitMQ's defaults, with a lower limit for the body when the heap is small, and half of the heap for clients.
+     * Returns RabbitMQ's defaults, with a lower body limit on a small heap. Clients may use half of the heap.
      *
-     * @param heapBytes the maximum size of the heap
+     * @param heapBytes the maximum heap size
      */
     public static ServerLimits defaults(long heapBytes) {
         return new ServerLimits(

@@ -5,19 +5,19 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches a client that does not read what it is sent.
+ * Monitors a client that does not read what it is sent.
  *
  * <ul>
- *   <li>When much is unread, the node stops to read from the client. This bounds the answers to its requests, the
- *       confirms and the returned messages. Deliveries stop earlier ({@link SendBuffer#isWritable}).
- *   <li>A client that takes nothing for {@link #MAX_STALL_SECONDS} is disconnected, as in RabbitMQ. Its queues get back
- *       what it has not acknowledged.
+ * <li>When the unread backlog is large, the node stops reading from the client. This bounds the responses, confirms and
+ *     returned messages that can pile up. Deliveries stop earlier ({@link SendBuffer#isWritable}).
+ * <li>A client that reads nothing for {@link #MAX_STALL_SECONDS} is disconnected, as in RabbitMQ. Its unacknowledged
+ *     messages are requeued.
  * </ul>
  *
- * <p>Used on the connection's event loop.
+ * <p>Owned by the connection's event loop.
  */
 public final class SlowClientMonitor {
-    /** More than the deliveries that are on their way when a queue on another node learns that it has to pause. */
+    /** Large enough for the deliveries that are still in flight when a remote queue is paused. */
     public static final long MAX_UNREAD_BYTES = 16L << 20;
 
     static final int MAX_STALL_SECONDS = 30;
@@ -31,12 +31,12 @@ public final class SlowClientMonitor {
     private long acceptedBytesAtTimerStart;
     private Cancellable timer = () -> {};
 
-    /** The output of the connection. */
+    /** The connection's output counters. */
     interface OutputCounters {
-        /** Bytes that the socket has accepted. The number of bytes that wait may change it by a few. */
+        /** Total bytes that the socket has accepted. May vary slightly with the number of pending bytes. */
         long acceptedBytes();
 
-        /** Bytes, sent or waiting to be sent, that the socket has not accepted. */
+        /** Bytes, flushed or still buffered, that the socket has not accepted yet. */
         long pendingBytes();
     }
 
@@ -47,7 +47,7 @@ public final class SlowClientMonitor {
         this.onTimeout = onTimeout;
     }
 
-    /** Compares the unread bytes with the bounds. Called after each change of them. */
+    /** Pauses or resumes reading based on the unread backlog. Called whenever the backlog changes. */
     void checkBacklog() {
         long pending = output.pendingBytes();
         if (!isBacklogged && pending > MAX_UNREAD_BYTES) {
@@ -59,7 +59,7 @@ public final class SlowClientMonitor {
         }
     }
 
-    /** The socket has got as much as it accepts now. */
+    /** Called after a flush, when the socket has accepted as much as it currently can. */
     void onFlushed() {
         checkBacklog();
         if (!isTimerRunning && output.pendingBytes() > 0) {

@@ -22,15 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the bytes of a socket to its connection, and keeps those of an incomplete frame until the rest arrives.
+ * Feeds a socket's bytes to its connection, and buffers an incomplete frame until the rest arrives.
  *
- * <p>An unexpected exception closes this connection alone: its queues get back what the client has
- * not acknowledged. The node stops only if the end of a connection fails, because messages could stay with it for ever.
+ * <p>An unexpected exception closes only this connection, and its unacknowledged messages are requeued. The node stops
+ * only if closing the connection fails too, because those messages could then be stuck forever.
  */
 final class SocketHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(SocketHandler.class);
 
-    /** Not a pipeline event, because the pipeline is dismantled when the socket closes. */
+    /** An attribute rather than a pipeline event, because the pipeline is torn down when the socket closes. */
     private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
     private final Function<SerialExecutor, ClientProtocol.Connection> connectionFactory;
@@ -42,7 +42,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Nullable
     private ByteBuf unconsumed;
 
-    /** Set while the socket is closed, and the connection still processes what it has read. */
+    /** Non-null while the connection is still processing input after its socket has closed. */
     private @Nullable Cancellable drainTimeout;
 
     SocketHandler(
@@ -57,7 +57,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         if (ctx.channel().remoteAddress() == null || ctx.channel().localAddress() == null) {
-            ctx.close(); // closed already
+            ctx.close(); // already closed
             return;
         }
         IsolatingExecutor executor = new IsolatingExecutor(
@@ -66,7 +66,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         connection = connectionFactory.apply(executor);
     }
 
-    @SuppressWarnings("IllegalCatch") // as the pipeline does for a read
+    @SuppressWarnings("IllegalCatch") // mirrors the pipeline's exception handling for a read
     private void replayUnconsumed(ChannelHandlerContext ctx) {
         try {
             channelRead(ctx, Unpooled.EMPTY_BUFFER);
@@ -75,7 +75,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Passes the bytes that the connection of this socket has left in the buffer to it again. */
+    /** Feeds the socket's buffered, unconsumed bytes to its connection again. */
     static void replay(Channel socket) {
         Runnable replay = socket.attr(REPLAY).get();
         if (replay != null) {
@@ -98,7 +98,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
                 previous == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), previous, in);
         current.onBytesReceived(cumulation, newBytes);
         if (cumulation.isReadable() && connection != null) {
-            // Frees the bytes before the incomplete frame: the reads of a busy client seldom end where a frame ends.
+            // Discard the consumed bytes, because a busy client's reads rarely end on a frame boundary.
             unconsumed = cumulation.discardSomeReadBytes();
         } else {
             cumulation.release();
@@ -156,7 +156,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // the end of a connection that failed must not fail unnoticed
+    @SuppressWarnings("IllegalCatch") // a failure while closing a broken connection must not go unnoticed
     private void onUnexpectedError(Channel socket, Throwable cause) {
         ClientProtocol.Connection current = connection;
         if (current == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {

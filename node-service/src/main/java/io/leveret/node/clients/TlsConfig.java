@@ -7,13 +7,13 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
- * The settings of a protocol's listeners with TLS.
+ * Settings of a protocol's TLS listeners.
  *
- * @param addresses where to listen; port 0 takes a free one
- * @param contextSupplier returns the SSL context for a new connection, so that reloaded certificates are used from then on.
- *     Called by any thread; must not block
- * @param handshakeExecutor runs the computations of handshakes, which take too long for an event loop; rejects tasks when it
- *     has too many
+ * @param addresses the addresses to listen on; port 0 selects a free port
+ * @param contextSupplier supplies the SSL context for each new connection, so that reloaded certificates take effect.
+ *     May be called from any thread, and must not block.
+ * @param handshakeExecutor runs the handshake computations, which are too slow for an event loop; rejects tasks when
+ *     overloaded
  */
 public record TlsConfig(
         List<InetSocketAddress> addresses,
@@ -23,14 +23,14 @@ public record TlsConfig(
         List<String> versions,
         Executor handshakeExecutor) {
 
-    /** Whether clients are asked for a certificate. A certificate must be signed by a configured authority. */
+    /** Whether a client certificate is requested or required. It must be signed by a configured authority. */
     public enum ClientCertificates {
         NONE,
         OPTIONAL,
         REQUIRED
     }
 
-    /** The part of a client's certificate that is the user name in a login by EXTERNAL. */
+    /** The certificate field that provides the user name for an EXTERNAL login. */
     public enum UserNameSource {
         DISTINGUISHED_NAME,
         COMMON_NAME

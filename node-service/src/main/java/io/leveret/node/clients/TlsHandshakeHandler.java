@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the start of a connection until its TLS handshake has succeeded. A client that does not speak TLS, or has no
- * valid certificate, costs only a socket and a line in the log.
+ * valid certificate, costs only a socket and a log line.
  */
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
@@ -20,7 +20,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        // Passed on when the handshake has succeeded.
+        // Deferred until the handshake has succeeded.
     }
 
     @Override
@@ -54,7 +54,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
         ctx.close();
     }
 
-    /** The reason on one line, whatever the client has sent. */
+    /** Describes the failure on a single line, regardless of what the client sent. */
     private static String describeFailure(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
             return "the client does not speak TLS";

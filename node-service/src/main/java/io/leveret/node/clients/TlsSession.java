@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The result of a TLS handshake: the protocol, the cipher suite and the client's certificate.
  *
  * @param protocol such as {@code tlsv1.3}
- * @param peer null when the client has sent no certificate
+ * @param peer null if the client did not present a certificate
  */
 public record TlsSession(
         String protocol,
@@ -33,18 +33,18 @@ public record TlsSession(
     /**
      * A verified client certificate.
      *
-     * @param subject in the form of RFC 4514, the most specific part first
-     * @param commonName the common names of the subject, with commas between them; empty when there is none
-     * @param validity from when until when the certificate is valid
+     * @param subject in RFC 4514 format, most specific component first
+     * @param commonName the subject's common names, comma-separated; empty if there are none
+     * @param validity the certificate's validity period
      */
     public record Peer(String subject, String commonName, String issuer, String validity) {
-        /** The user name in the certificate; empty when it has none. */
+        /** Returns the user name from the certificate, or an empty string if it has none. */
         public String user(TlsConfig.UserNameSource userNameSource) {
             return userNameSource == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
         }
     }
 
-    /** The session of a socket after its handshake; null for a socket without TLS. */
+    /** Returns the socket's session after the handshake, or null if the socket does not use TLS. */
     static @Nullable TlsSession of(Channel socket) {
         SslHandler sslHandler = socket.pipeline().get(SslHandler.class);
         return sslHandler == null ? null : of(sslHandler.engine().getSession());

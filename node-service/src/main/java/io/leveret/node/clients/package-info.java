@@ -1,4 +1,4 @@
-/** What a node does for its clients whatever their protocol: listeners, logins, limits, flow control, confirms and consumers. */
+/** Protocol-independent client handling: listeners, logins, limits, flow control, confirms and consumers. */
 @NullMarked
 package io.leveret.node.clients;
 

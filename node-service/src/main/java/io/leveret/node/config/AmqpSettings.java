@@ -11,13 +11,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of the connections of clients.
+ * Settings for AMQP client connections.
  *
- * @param listeners without TLS; may be empty
- * @param heartbeat offered to clients; zero: none
- * @param mechanisms for logging in
- * @param queueMasterLocator for queues whose argument and policy name none
- * @param proxies who must send a header of the PROXY protocol; null: the protocol is off
+ * @param listeners the addresses of the non-TLS listeners; may be empty
+ * @param heartbeat the interval offered to clients; zero disables heartbeats
+ * @param mechanisms the enabled SASL mechanisms
+ * @param queueMasterLocator the default for queues that set no locator by argument or policy
+ * @param proxies the networks that must send a PROXY protocol header; null if the protocol is disabled
  */
 public record AmqpSettings(
         List<InetSocketAddress> listeners,
@@ -38,7 +38,7 @@ public record AmqpSettings(
     private static final int MAX_HEARTBEAT_SECONDS = 65_535;
     private static final int DEFAULT_PORT = 5_672;
 
-    /** @throws ConfigException when a setting is wrong */
+    /** @throws ConfigException if a setting is invalid */
     static AmqpSettings read(EnvironmentSettings settings) {
         Set<String> mechanisms = new TreeSet<>(settings.list(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
         for (String each : mechanisms) {
@@ -60,7 +60,7 @@ public record AmqpSettings(
                 proxies(settings, PROXY_PROTOCOL));
     }
 
-    /** @param enablingVariable the variable that turns the PROXY protocol on for some ports */
+    /** @param enablingVariable the variable that enables the PROXY protocol for the listeners concerned */
     static @Nullable Networks proxies(EnvironmentSettings settings, String enablingVariable) {
         String trustedProxies = settings.optional(PROXIES);
         if (trustedProxies != null && PROXY_FLAGS.stream().noneMatch(settings::flag)) {
@@ -76,7 +76,7 @@ public record AmqpSettings(
         }
     }
 
-    /** The port that other programs are told; 0 when there is none without TLS. */
+    /** Returns the advertised non-TLS port, or 0 if there is none. */
     public int port() {
         return listeners.isEmpty() ? 0 : listeners.get(0).getPort();
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads who may log in: the chain of authentication backends, their cache, and the loopback users. */
+/** Reads the authentication settings: the backend chain, its cache, and the loopback users. */
 final class AuthSettings {
     private static final String CHAIN = "LEVERET_AUTH_BACKENDS";
     private static final String CACHED_BACKEND = "LEVERET_AUTH_CACHE_BACKEND";
@@ -69,8 +69,8 @@ final class AuthSettings {
     }
 
     /**
-     * The users in the list, or none for {@code none}. {@code guest} is left out when that user may connect from
-     * anywhere.
+     * Returns the users restricted to loopback connections; empty for {@code none}. Excludes {@code guest} if that user
+     * may connect remotely.
      */
     private static Set<String> loopbackUsers(EnvironmentSettings settings) {
         String list = settings.string("LEVERET_LOOPBACK_USERS", "guest");

@@ -21,11 +21,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings for the first start of a cluster and for new vhosts, and the definitions that a node loads at each start.
+ * Settings for bootstrapping a cluster and initialising new vhosts, and the definitions that a node loads at each
+ * start.
  *
- * @param vhosts the first one is the default one
- * @param permissions patterns for configure, write and read
- * @param definitions null: none are loaded
+ * @param vhosts the vhosts to create; the first is the default vhost
+ * @param permissions the configure, write and read patterns
+ * @param definitions the path of the definitions to load, or null
  */
 public record BootstrapSettings(
         String clusterName,
@@ -41,7 +42,7 @@ public record BootstrapSettings(
     private static final String QUEUE_TYPE = "LEVERET_DEFAULT_QUEUE_TYPE";
     private static final String PASSWORD = "LEVERET_DEFAULT_PASS";
 
-    /** @throws ConfigException when a setting is wrong */
+    /** @throws ConfigException if a setting is invalid */
     static BootstrapSettings read(EnvironmentSettings settings, String nodeName) {
         List<VhostName> vhosts = new ArrayList<>();
         vhosts.add(new VhostName(settings.string("LEVERET_DEFAULT_VHOST", "/")));
@@ -92,10 +93,10 @@ public record BootstrapSettings(
     }
 
     /**
-     * The command that forms the cluster, if this is its first start.
+     * Builds the command that forms the cluster on its first start.
      *
-     * @param startupDefinitions its users take the place of the default one. If it has vhosts, only those default ones are made that
-     *     are among them
+     * @param startupDefinitions the definitions to load at startup, or null. If they contain users, the default user is
+     *     not created. If they contain vhosts, only the default vhosts among those are created
      */
     public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startupDefinitions, Randomness randomness) {
         Set<String> definedVhosts = startupDefinitions == null ? Set.of() : startupDefinitions.vhostNames();

@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configured port for clients.
+ * A configured listener for client connections.
  *
- * @param protocol as RabbitMQ lists it, such as {@code stomp/ssl}
- * @param files null without TLS
+ * @param protocol the protocol name as RabbitMQ lists it, such as {@code stomp/ssl}
+ * @param files the TLS files, or null for a non-TLS listener
  */
 public record ClientListener(
         String protocol,

@@ -38,11 +38,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the settings of a broker's parts from the configuration of its node.
+ * Derives the settings of the broker's components from the node's configuration.
  *
- * @param roster the cluster of the node when its broker starts
- * @param version the version of Leveret
- * @param tls null: without TLS, or before there is any connection
+ * @param roster the node's roster at the time the broker starts
+ * @param version the Leveret version
+ * @param tls the TLS material; null without TLS, or if no connections are needed yet
  */
 public record ComponentSettings(
         NodeConfig config,
@@ -52,13 +52,13 @@ public record ComponentSettings(
     private static final int CLUSTER_NAME_BYTES = 12;
 
     /**
-     * The settings for the cluster that a data folder belongs to.
+     * Returns the settings for the cluster that a data directory belongs to.
      *
-     * @throws IOException when its roster is damaged
+     * @throws IOException if the stored roster is corrupt
      */
     public static ComponentSettings of(NodeConfig config, Path dataDirectory, String version, @Nullable TlsMaterial tls)
             throws IOException {
-        // Whatever opens the data comes here first.
+        // Checked here because everything that opens the data directory calls this method first.
         new FeatureFile(dataDirectory).checkSupported();
         Roster roster =
                 MemberFiles.forDataDirectory(dataDirectory).roster().orElse(new Roster(Roster.NO_ID, config.members()));
@@ -71,7 +71,7 @@ public record ComponentSettings(
         return new ComponentSettings(config, roster.with(config.self()), version, tls);
     }
 
-    /** What checks and converts the data folder of a node without a standby. */
+    /** Returns the upgrade that checks and converts the data directory of a node without a standby. */
     public static DataUpgrade dataUpgrade(NodeConfig config) {
         return new DataUpgrade(
                 config.dataDirectory(),
@@ -99,10 +99,10 @@ public record ComponentSettings(
     }
 
     /**
-     * STOMP and Web STOMP, as far as they are enabled.
+     * Returns the STOMP and Web STOMP protocols, if enabled.
      *
      * @param handshakePool runs TLS handshakes
-     * @param tlsLoader watches the certificate of Web STOMP
+     * @param tlsLoader loads the Web STOMP certificate and watches it for changes
      */
     public List<ClientProtocol> stomp(WorkerPool handshakePool, Function<TlsFiles, TlsMaterial> tlsLoader) {
         StompSettings settings = config.stomp();
@@ -144,7 +144,7 @@ public record ComponentSettings(
         return protocols;
     }
 
-    /** @param dataDirectory the data folder, which is not the configured one when a node has a standby */
+    /** @param dataDirectory the data directory, which differs from the configured one if the node has a standby */
     public MetadataSettings metadata(Path dataDirectory) {
         MetadataSettings defaults = MetadataSettings.of(
                 config.nodeName(),
@@ -168,7 +168,10 @@ public record ComponentSettings(
                 isClusterTlsEnabled() ? tls : null);
     }
 
-    /** Lets the data open under a new secret, if the operator says that it has changed. The caller holds its lock. */
+    /**
+     * Switches the stored metadata to the current secret, if the operator has declared it changed. The caller must hold
+     * the data directory's lock.
+     */
     public void adoptSecret(Path dataDirectory) throws IOException {
         if (config.isSecretChanged()) {
             SecretRotation.rotate(metadata(dataDirectory));
@@ -176,8 +179,8 @@ public record ComponentSettings(
     }
 
     /**
-     * The cluster name is a hash of the secret. So nodes with different secrets never connect, and the name does not
-     * reveal the secret. Raft's name is its password, so Hazelcast has another one.
+     * Derives a cluster name by hashing the secret, so that nodes with different secrets never connect and the name
+     * does not reveal the secret. The Raft name doubles as a password, so Hazelcast uses a different one.
      */
     private String clusterName(String purpose) {
         byte[] input = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
@@ -189,7 +192,10 @@ public record ComponentSettings(
         }
     }
 
-    /** A node that was reset keeps its secret and its address, and its former cluster may still call it. */
+    /**
+     * Combines the secret with the cluster id, because a node that was reset keeps its secret and address, and its
+     * former cluster may still connect to it.
+     */
     private String clusterSecret() {
         return config.secret() + roster.clusterId();
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.config;
 
-/** A setting that cannot be used. The message names the setting and says which values are right. */
+/** Thrown for an invalid setting. The message names the setting and the accepted values. */
 public final class ConfigException extends RuntimeException {
     ConfigException(String reason) {
         super(reason);

@@ -5,18 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a new node looks for a cluster, beside its list of members.
+ * Settings that a new node uses to discover its cluster, in addition to the member list.
  *
- * @param dnsName resolves to the addresses of all nodes; null: there is no such name
- * @param minFounders the number of nodes that a new cluster needs
- * @param contacts the control addresses of nodes whose cluster this one joins, as host:port; empty: it may found one
+ * @param dnsName a name that resolves to the addresses of all nodes, or null
+ * @param minFounders the minimum number of nodes needed to form a new cluster
+ * @param contacts the control addresses (host:port) of nodes whose cluster to join; if empty, this node may form a new
+ *     cluster
  */
 public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<String> contacts) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";
     private static final String EXPECTED_NODES = "LEVERET_EXPECTED_NODES";
     private static final String JOIN = "LEVERET_JOIN";
 
-    /** @throws ConfigException when a setting is wrong */
+    /** @throws ConfigException if a setting is invalid */
     static DiscoverySettings read(EnvironmentSettings settings) {
         String dnsName = settings.optional(DNS);
         String expected = settings.string(EXPECTED_NODES, dnsName == null ? "1" : "");
@@ -34,7 +35,7 @@ public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<
         return new DiscoverySettings(dnsName, Integer.parseInt(expected), contacts);
     }
 
-    /** Whether these settings speak of other nodes. */
+    /** Whether these settings imply that the cluster has other nodes. */
     public boolean impliesOtherNodes() {
         return dnsName != null || !contacts.isEmpty() || minFounders > 1;
     }

@@ -5,18 +5,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How soon the cluster stops waiting for a node that is not down yet. Zero turns a timer off.
+ * Timeouts after which the cluster stops waiting for an unresponsive node that is not yet recorded as down. Zero
+ * disables a timeout.
  *
- * @param mirrorLag how far a silent mirror may fall behind the other replicas
- * @param leaderSilence after this silence of a node, synchronised mirrors take over its queues
+ * @param mirrorLag how far an unresponsive mirror may fall behind the other replicas
+ * @param leaderSilence how long a node may be unresponsive before synchronised mirrors take over its queues
  */
 public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
 
     private static final int MIN_LAG_MILLIS = 60;
-    /** Raft's heartbeats are half a second apart. */
+    /** Allows for Raft's heartbeats, which are half a second apart. */
     private static final int MIN_SILENCE_MILLIS = 1_000;
 
-    /** An operator who has set the longer timer expects the cluster to wait for it, so the shorter one is then off by default. */
+    /**
+     * Reads the timeouts. Each is disabled by default if the corresponding longer timeout is set explicitly, because
+     * the operator then expects the cluster to wait that long.
+     */
     static EarlyFailover read(EnvironmentSettings settings, Duration electionTimeout) {
         long defaultLagMillis =
                 TimeUnit.NANOSECONDS.toMillis(ReplicationSettings.defaults().mirrorLagNanos());

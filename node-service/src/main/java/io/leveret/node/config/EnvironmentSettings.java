@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to environment variables. A blank value counts as none. Each method throws a {@link ConfigException}
- * when the value is not of its type or range.
+ * Typed access to environment variables. A blank value counts as unset. Each method throws a {@link ConfigException} if
+ * the value is malformed or out of range.
  */
 public record EnvironmentSettings(Map<String, String> environment) {
 
@@ -40,12 +40,12 @@ public record EnvironmentSettings(Map<String, String> environment) {
         return value == null ? fallback : value;
     }
 
-    /** An address of this machine. The variable holds the address or a host name. */
+    /** Resolves a variable that holds an address or host name to an address of this machine. */
     String localAddress(String name, String fallback) {
         return resolveLocalAddress(name, string(name, fallback));
     }
 
-    /** As {@link #localAddress}, but the name may have several addresses here. */
+    /** Like {@link #localAddress}, but returns the first if the name resolves to several local addresses. */
     String firstLocalAddress(String name, String fallback) {
         try {
             return LocalAddresses.ofThisMachine().findFirst(string(name, fallback));
@@ -62,7 +62,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** The words of a list with commas or spaces between them; {@code none} is a list without any. */
+    /** Splits a value at commas and whitespace. {@code none} is the empty list. */
     List<String> list(String name, String fallback) {
         String value = string(name, fallback);
         return value.equals("none")
@@ -73,8 +73,8 @@ public record EnvironmentSettings(Map<String, String> environment) {
     }
 
     /**
-     * The addresses to listen on: ports, or addresses with a port, with commas between them; {@code none} for none. A port
-     * alone is one on {@code LEVERET_BIND}.
+     * Parses a comma-separated list of ports or address:port pairs; {@code none} is the empty list. A bare port binds
+     * to {@code LEVERET_BIND}.
      */
     List<InetSocketAddress> listeners(String name, int fallback) {
         List<InetSocketAddress> listeners = new ArrayList<>();
@@ -86,7 +86,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
                     : resolveLocalAddress(name, each.substring(0, colon));
             listeners.add(new InetSocketAddress(address, port));
         }
-        // In Java a listener on all addresses takes its port for IPv4 and IPv6, so a second one could not have it.
+        // In Java a wildcard listener binds its port for both IPv4 and IPv6, so a second bind would fail.
         Map<Integer, InetSocketAddress> wildcardByPort = new HashMap<>();
         listeners.stream()
                 .filter(address ->
@@ -115,7 +115,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         return Duration.ofSeconds(parseSetting(name, () -> Values.number("number of seconds", text, min, max)));
     }
 
-    /** Zero turns a timer off. A small number was probably meant as seconds, and is refused. */
+    /** Parses a timeout; zero disables it. Rejects small values, which were probably meant as seconds. */
     Duration millis(String name, long fallback, int min) {
         String text = optional(name);
         if (text == null || text.equals("0")) {
@@ -143,7 +143,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** The static shovels. */
+    /** Returns the static shovels, defined either inline or in a file. */
     List<ShovelDefinition> shovels() {
         String value = string("LEVERET_SHOVELS", "{}");
         try {
@@ -155,7 +155,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** @param settingName names the setting in the exception */
+    /** @param settingName the name of the setting, for error messages */
     static int port(String settingName, String text) {
         return parseSetting(settingName, () -> Values.port(text));
     }

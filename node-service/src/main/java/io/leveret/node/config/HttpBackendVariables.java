@@ -14,7 +14,7 @@ import java.util.Map;
 final class HttpBackendVariables {
     private static final String METHOD = "LEVERET_AUTH_HTTP_METHOD";
 
-    /** The variables of the options of {@link ClientTls}. */
+    /** Maps each {@link ClientTls} option to its environment variable. */
     private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_AUTH_HTTP_TLS_VERIFY",
             "cacertfile", "LEVERET_AUTH_HTTP_CA",

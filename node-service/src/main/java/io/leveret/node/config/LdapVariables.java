@@ -30,7 +30,7 @@ final class LdapVariables {
     private static final int MAX_SERVERS = 16;
     private static final int MAX_POOL_SIZE = 1_024;
 
-    /** The variables for the options of {@link ClientTls}. */
+    /** Maps each {@link ClientTls} option to its environment variable. */
     private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_LDAP_TLS_VERIFY",
             "cacertfile", "LEVERET_LDAP_TLS_CA",
@@ -142,7 +142,10 @@ final class LdapVariables {
                         "LEVERET_LDAP_DN_LOOKUP_BIND_PASSWORD"));
     }
 
-    /** Null for {@code as_user}. As in RabbitMQ, a word wins over a DN and password. */
+    /**
+     * Reads a bind identity; null for {@code as_user}. As in RabbitMQ, an explicit mode takes precedence over a DN and
+     * password.
+     */
     private @Nullable Identity readBindIdentity(
             String key, String modeVariable, String dnVariable, String passwordVariable) {
         if (settings.optional(modeVariable) != null) {
@@ -178,7 +181,7 @@ final class LdapVariables {
     private String oneOf(String variable, String defaultValue, String alternative) {
         String value = settings.string(variable, defaultValue);
         if (!value.equals(defaultValue) && !value.equals(alternative)) {
-            // Not with the value: somebody may have put a DN and its password there.
+            // Do not echo the value: it may have been set to a DN and password by mistake.
             throw new ConfigException(variable + ": expected " + defaultValue + " or " + alternative);
         }
         return value;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where a node serves its metrics. */
+/** Reads the settings of a node's metrics endpoints. */
 public final class MetricsSettings {
     private static final String PORT = "LEVERET_METRICS_PORT";
     private static final String PATH = "LEVERET_METRICS_PATH";
@@ -20,10 +20,10 @@ public final class MetricsSettings {
 
     private MetricsSettings() {}
 
-    /** @throws ConfigException when a setting is missing or wrong */
+    /** @throws ConfigException if a setting is missing or invalid */
     public static List<MetricsEndpoint> read(EnvironmentSettings settings) {
         String tlsPort = settings.string(TLS_PORT, NONE);
-        // Who asks for TLS does not expect the same figures on an open port.
+        // Enabling TLS disables the plaintext port by default, since it would expose the same metrics.
         String port = settings.string(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
         List<MetricsEndpoint> endpoints = new ArrayList<>();
         if (!port.equals(NONE)) {

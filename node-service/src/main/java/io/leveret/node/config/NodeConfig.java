@@ -19,21 +19,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a node from environment variables. The names are the same in {@code bin/leveret}, in compose files
+ * A node's settings, read from environment variables. The names are the same in {@code bin/leveret}, in compose files
  * and in containers. {@code docs/reference/configuration.md} describes each.
  *
- * @param members the nodes that a new node looks for, including itself
- * @param zone the failure domain of this node; null for none
- * @param isSafeMode the node only holds the metadata, so that an operator can remove a definition
- * @param isSecretChanged the data may be of another secret
- * @param clusterInterface the private address that link, Hazelcast, Raft and control listen on, resolved
- * @param consumerTimeout a delivery that is unsettled for longer closes its channel; zero disables this
- * @param netTickTime a node that is silent for this long counts as down
- * @param auth who may log in
+ * @param members the nodes that a new node tries to discover, including itself
+ * @param zone the failure domain of this node, or null
+ * @param isSafeMode whether the node only holds the metadata, so that an operator can remove a definition
+ * @param isSecretChanged whether the data may have been written under a different cluster secret
+ * @param clusterInterface the resolved private address that link, Hazelcast, Raft and the control API listen on
+ * @param consumerTimeout how long a delivery may stay unsettled before its channel is closed; zero disables this
+ * @param netTickTime how long a node may be unresponsive before it is considered down
+ * @param auth the authentication backend chain
  * @param shovels the static shovels
- * @param tls null: AMQP without TLS only
- * @param standby null: no other process waits for the data of this node
- * @param redactedVariables the variables that all this was read from, without secrets
+ * @param tls the TLS settings, or null if TLS is not configured
+ * @param standby the standby settings, or null if no standby process shares this node's data
+ * @param redactedVariables the environment variables these settings were read from, without secrets
  */
 public record NodeConfig(
         NodeName nodeName,
@@ -71,7 +71,7 @@ public record NodeConfig(
 
     private static final int MAX_STANDBY_SECONDS = 3_600;
 
-    /** This node's own entry of the member list. */
+    /** Returns this node's entry in the member list. */
     public MemberAddress self() {
         return members.stream()
                 .filter(address -> address.name().equals(nodeName))
@@ -80,9 +80,9 @@ public record NodeConfig(
     }
 
     /**
-     * Reads the settings. Blocks for some seconds when the name of this machine cannot be resolved yet.
+     * Reads the settings. Blocks for a few seconds if this machine's host name cannot be resolved yet.
      *
-     * @throws ConfigException when a setting is missing or wrong
+     * @throws ConfigException if a setting is missing or invalid
      */
     public static NodeConfig fromEnvironment(Map<String, String> environment) {
         EnvironmentSettings settings = new EnvironmentSettings(environment);
@@ -146,7 +146,7 @@ public record NodeConfig(
         return role.equals("witness") ? NodeRole.WITNESS : NodeRole.BROKER;
     }
 
-    /** Any value of a Kubernetes label is valid. */
+    /** Reads the zone. Accepts any valid Kubernetes label value. */
     private static @Nullable String zone(EnvironmentSettings settings) {
         String zone = settings.string("LEVERET_ZONE", "");
         if (!zone.matches("[A-Za-z0-9._-]{0,63}")) {
@@ -170,7 +170,10 @@ public record NodeConfig(
         return new StandbySettings(lease, margin, self.control());
     }
 
-    /** @param isSingleNode then a container in two networks need not say in which one the other nodes are */
+    /**
+     * @param isSingleNode whether this is a single node, whose host name may then resolve to several local addresses,
+     *     as in a container on two networks
+     */
     private static String clusterInterface(EnvironmentSettings settings, boolean isSingleNode) {
         String name = "LEVERET_CLUSTER_INTERFACE";
         String address =

@@ -13,14 +13,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits and alarm thresholds of a node, from environment variables that are named after the settings of RabbitMQ.
- * A threshold is an amount ({@code 2GB}) or, with a decimal point, a fraction of the machine's memory ({@code 0.4}).
- * Null means the default.
+ * A node's limits and alarm thresholds, read from environment variables named after RabbitMQ's settings. A threshold is
+ * a size ({@code 2GB}) or, with a decimal point, a fraction of the machine's memory ({@code 0.4}). Null means the
+ * default.
  *
- * @param totalMemoryBytes taken for the memory of the machine; 0: what the machine has
+ * @param totalMemoryBytes overrides the machine's memory size; 0 to detect it
  * @param channelMax maximum number of channels per connection, offered to clients
  * @param eventLoops the number of threads for connections and queues
- * @param warmUpMessages how many messages the node sends to itself before it starts
+ * @param warmUpMessages the number of messages the node sends to itself before it starts
  * @param stopSyncTimeout how long a planned stop waits for mirrors that are being synchronised
  */
 public record NodeLimits(
@@ -39,12 +39,12 @@ public record NodeLimits(
     private static final int MAX_PREFETCH = 65_535;
     private static final int MAX_EVENT_LOOPS = 1024;
     private static final int MAX_WARM_UP_MESSAGES = 1_000_000;
-    /** With the handover of leaders, a stop stays within the minute that most supervisors are set to give. */
+    /** Keeps a stop, including the leader handover, within the one minute that most supervisors allow. */
     private static final int DEFAULT_STOP_SYNC_SECONDS = 20;
 
     /**
-     * @param heapBytes maximum size of the heap
-     * @throws ConfigException when a setting is wrong
+     * @param heapBytes maximum heap size
+     * @throws ConfigException if a setting is invalid
      */
     static NodeLimits of(Map<String, String> environment, long heapBytes) {
         EnvironmentSettings settings = new EnvironmentSettings(environment);
@@ -91,7 +91,7 @@ public record NodeLimits(
         return number.getAsLong();
     }
 
-    /** Applies the thresholds that are set. The others keep their defaults. */
+    /** Applies the configured thresholds. Unset thresholds keep their defaults. */
     public void applyTo(MemoryMonitor memory, DiskSpaceMonitor disk) {
         long machineBytes = totalMemoryBytes > 0 ? totalMemoryBytes : memory.physicalBytes();
         if (memoryHighWatermark != null) {

@@ -21,17 +21,20 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the settings of the OAuth 2 backend. A resource server inherits each setting that it does not have. */
+/**
+ * Reads the settings of the OAuth 2 backend. A resource server inherits the top-level value of each setting that it
+ * does not override.
+ */
 final class OAuthVariables {
     private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
     private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";
     private static final String JWKS = "LEVERET_OAUTH2_JWKS_URL";
     private static final String ALGORITHMS = "LEVERET_OAUTH2_ALGORITHMS";
     private static final String PROVIDERS = "LEVERET_OAUTH2_PROVIDERS";
-    /** A blank variable counts as unset. */
+    /** Denotes an empty scope prefix, because a blank variable counts as unset. */
     private static final String NO_PREFIX = "''";
 
-    /** The variables of the options of {@link ClientTls}. */
+    /** Maps each {@link ClientTls} option to its environment variable. */
     private static final Map<String, String> TLS_VARIABLES = Map.of(
             "verify", "LEVERET_OAUTH2_TLS_VERIFY",
             "cacertfile", "LEVERET_OAUTH2_CA",

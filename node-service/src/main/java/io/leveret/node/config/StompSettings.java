@@ -22,9 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of STOMP and Web STOMP. A plugin that is off has no listeners.
+ * Settings for STOMP and Web STOMP. A disabled plugin has no listeners.
  *
- * @param plugins the enabled ones, by RabbitMQ's names
+ * @param plugins the enabled plugins, under their RabbitMQ names
  */
 public record StompSettings(
         List<String> plugins,
@@ -55,14 +55,14 @@ public record StompSettings(
             boolean isImplicitConnect,
             boolean isCertificateLogin) {}
 
-    /** @param tls browsers need a certificate of a public CA, so this listener has its own */
+    /** @param tls separate from the node's TLS settings, because browsers need a certificate from a public CA */
     public record Web(
             List<InetSocketAddress> listeners,
             @Nullable TlsSettings tls,
             @Nullable Networks proxies,
             WebSocketConfig sockets) {}
 
-    /** What would keep STOMP from starting with these variables. Blocks while it loads the certificates. */
+    /** Returns the errors that would prevent STOMP from starting. Blocks while loading the certificates. */
     public static List<String> validate(Map<String, String> variables) {
         EnvironmentSettings settings = new EnvironmentSettings(variables);
         try {
@@ -85,7 +85,7 @@ public record StompSettings(
         }
     }
 
-    /** @throws ConfigException when a setting is wrong */
+    /** @throws ConfigException if a setting is invalid */
     static StompSettings read(EnvironmentSettings settings) {
         Plain plain = settings.flag("LEVERET_STOMP") ? plain(settings) : null;
         Web web = settings.flag("LEVERET_WEB_STOMP") ? web(settings) : null;
@@ -124,7 +124,7 @@ public record StompSettings(
                 settings.flag("LEVERET_STOMP_CERT_LOGIN"));
     }
 
-    /** No message is larger than the most, so a higher limit means the same. */
+    /** Reads a frame size limit, capped at the largest possible message size. */
     private static int readMaxFrameBytes(EnvironmentSettings settings, String name, int fallback) {
         return (int) Math.min(
                 ServerLimits.MESSAGE_BYTES_HARD_LIMIT, NodeLimits.number(settings, name, fallback, 1, Long.MAX_VALUE));

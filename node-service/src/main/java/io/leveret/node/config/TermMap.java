@@ -8,13 +8,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Erlang map or property list from a setting. Its methods throw {@link ConfigException}, and quote no value.
+ * An Erlang map or property list parsed from a setting. Its methods throw {@link ConfigException} with messages that
+ * never include a value.
  *
- * @param settingName names it in exceptions
+ * @param settingName the name of the setting, for error messages
  */
 record TermMap(String settingName, Map<String, ErlangTerm> entries) {
 
-    /** Null if the variable is not set. */
+    /** Parses a variable, or returns null if it is not set. */
     static @Nullable TermMap read(EnvironmentSettings settings, String variable) {
         String source = settings.optional(variable);
         try {
@@ -38,7 +39,7 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
         return new TermMap(settingName, entries);
     }
 
-    /** Refuses other keys, because a misspelt restriction would let more users in. */
+    /** Rejects all other keys, because ignoring a misspelt restriction would admit more users than intended. */
     TermMap checkAllowedKeys(String... keys) {
         for (String each : entries.keySet()) {
             if (!List.of(keys).contains(each)) {
@@ -62,7 +63,7 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
         return value == null ? fallback : value;
     }
 
-    /** A list of strings, or a single one. */
+    /** Returns a value as a list of strings. A single string is accepted as a list of one. */
     List<String> strings(String key, List<String> fallback) {
         ErlangTerm value = entries.get(key);
         if (value == null) {
@@ -81,7 +82,7 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
         return value == null ? null : of(settingName + ", " + key, value);
     }
 
-    /** Its values, which are maps, by their keys. */
+    /** Returns every value as a nested map, by key. */
     Map<String, TermMap> nestedMaps() {
         Map<String, TermMap> maps = new LinkedHashMap<>();
         entries.forEach((key, value) -> maps.put(key, of(settingName + ", " + key, value)));

@@ -17,10 +17,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of TLS.
+ * TLS settings.
  *
- * @param listeners for AMQP with TLS; empty: only the nodes use TLS
- * @param isClusterTls whether links, Raft and the control API use TLS, too
+ * @param listeners the AMQP listeners with TLS; empty if TLS is used only between nodes
+ * @param isClusterTls whether links, Raft and the control API also use TLS
  * @param isRequired whether this node refuses to call a control API without TLS
  */
 public record TlsSettings(
@@ -47,7 +47,11 @@ public record TlsSettings(
     private static final List<String> DEPENDENT_VARIABLES =
             List.of(PORT, KEY, PASSWORD, CA, VERIFY_PEER, FAIL_IF_NO_PEER_CERT, LOGIN_FROM, CLUSTER, VERSIONS);
 
-    /** Null when TLS is not configured. @throws ConfigException when the settings contradict each other */
+    /**
+     * Reads the settings, or returns null if TLS is not configured.
+     *
+     * @throws ConfigException if the settings contradict each other
+     */
     static @Nullable TlsSettings read(EnvironmentSettings settings) {
         if (settings.flag(REQUIRE) && !settings.flag(CLUSTER)) {
             throw new ConfigException(REQUIRE + "=true needs " + CLUSTER + "=true");
@@ -94,7 +98,10 @@ public record TlsSettings(
         return settings.optional(CERTIFICATE) != null || settings.optional(KEYSTORE) != null;
     }
 
-    /** Java matches no certificate with a host name that has an underscore, so such nodes would never meet. */
+    /**
+     * Rejects host names with an underscore if cluster TLS is enabled. Java matches no certificate against such a name,
+     * so the nodes could never connect.
+     */
     static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
         for (MemberAddress address : members) {
             if (address.host().contains("_") && settings.flag(CLUSTER)) {
@@ -112,12 +119,12 @@ public record TlsSettings(
         return failIfNoPeerCert ? ClientCertificates.REQUIRED : ClientCertificates.OPTIONAL;
     }
 
-    /** For listeners with these settings. */
+    /** Returns the TLS configuration for listeners on the given addresses. */
     TlsConfig listenerConfig(List<InetSocketAddress> addresses, TlsMaterial material, Executor handshakeExecutor) {
         return new TlsConfig(addresses, material::context, clientCertificates, loginFrom, versions, handshakeExecutor);
     }
 
-    /** The versions of TLS that this variable allows. */
+    /** Returns the TLS versions that the given variable enables. */
     static List<String> versions(EnvironmentSettings settings, String name) {
         return settings.list(name, String.join(",", TlsProtocols.VERSIONS)).stream()
                 .map(value -> parseVersion(name, value))

@@ -9,9 +9,10 @@ final class WebTls {
     private WebTls() {}
 
     /**
-     * Verifies servers by default. It reads the files once, so that a wrong path stops the start and not the first login.
+     * Creates client TLS settings that verify servers by default. Loads the files eagerly, so that a wrong path fails
+     * at startup rather than at the first login.
      *
-     * @param settingName names the settings in the exception
+     * @param settingName the name of the setting, for error messages
      */
     static ClientTls loadAndValidate(String settingName, Map<String, String> options) {
         try {

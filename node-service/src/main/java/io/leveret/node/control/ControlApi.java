@@ -64,7 +64,7 @@ public final class ControlApi {
 
     private ControlApi() {}
 
-    /** The servlet that answers for a node, in any state of its broker. */
+    /** Creates the servlet for a node's control API. It works whatever the state of the broker. */
     public static HttpServlet servlet(
             NodeControl node, String secret, NodeClock clock, Randomness randomness, ControlTls tls) {
         ControlSignature signature = new ControlSignature(secret);

@@ -2,10 +2,10 @@ package io.leveret.node.crosscluster;
 
 import io.leveret.node.amqp.client.ClientException;
 
-/** What a {@link LinkSession} needs of its connection to the active cluster. One thread; the methods block. */
+/** The operations that a {@link LinkSession} performs on the active cluster. Blocking, and not thread-safe. */
 interface ActiveClusterClient {
     LinkResponse send(LinkRequest request) throws LinkException;
 
-    /** Deletes a queue there unless it has consumers. */
+    /** Deletes a queue in the active cluster unless it has consumers. */
     void deleteUnused(String queue) throws ClientException;
 }

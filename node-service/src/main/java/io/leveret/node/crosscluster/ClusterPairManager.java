@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the clusters of a pair do with each other beside the replication: reports, and the comparison of their contents.
- * The node that owns the replication link of a vhost runs its {@link PairMonitor}. Any thread.
+ * Manages the interactions of a cluster pair other than replication: status reports and content verification. The node
+ * that owns a vhost's replication link also runs its {@link PairMonitor}. Thread-safe.
  */
 public final class ClusterPairManager implements MetadataListener, AutoCloseable {
     private final LinkServices services;
@@ -38,7 +38,7 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
         this.server = new PairServer(services, statusCache);
     }
 
-    /** Called when this node serves clients. */
+    /** Called once this node serves clients. */
     public synchronized void start() {
         isServing = true;
         services.store().addListener(this);
@@ -78,7 +78,7 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
         }
     }
 
-    /** Answers any request of another cluster. The stage does not fail: a refusal is an answer. */
+    /** Handles any request from another cluster. The stage never fails: errors are encoded as a refusal. */
     public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
         if (PairRequest.isPairRequest(request)) {
             return server.handle(vhost, request);
@@ -91,7 +91,7 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
         return linkServer.handle(vhost, request);
     }
 
-    /** Version 1, type 3, and a digest, which the one poll of {@code standby follow} lacks. */
+    /** Matches version 1, type 3 and a non-zero digest. The one-off poll of {@code standby follow} has no digest. */
     private static boolean isLegacyPoll(byte[] request) {
         return request.length > 2 + Long.BYTES
                 && request[0] == 1
@@ -99,12 +99,11 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
                 && ByteBuffer.wrap(request).getLong(2) != 0;
     }
 
-    /** What this node has heard of other clusters. */
     public List<RemoteClusterStatus> remoteStatuses() {
         return statusCache.list(services.clock().nanoTime());
     }
 
-    /** Deletes the URIs of the other cluster from an active vhost, which then no longer connects to it. It blocks. */
+    /** Removes the remote cluster's URIs from an active vhost, so that it no longer connects to it. Blocks. */
     public void removeRemoteUris(VhostName vhost) throws LinkException {
         new LocalVhost(services, vhost).updateState((current, image) -> {
             if (current.role() != VhostReplicationState.Role.ACTIVE) {
@@ -115,11 +114,11 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
     }
 
     /**
-     * Runs one step of a verification, on the {@link ReplicationLinks#owner}. It blocks for some seconds.
+     * Runs one verification step. Must be called on the {@link ReplicationLinks#owner}, and blocks for a few seconds.
      *
      * @param queue null for all queues
-     * @param cursor from the last step; null at first
-     * @param pause lets a moment pass
+     * @param cursor the cursor returned by the previous step, or null for the first step
+     * @param pause sleeps briefly
      */
     public VerificationView verify(VhostName vhost, @Nullable String queue, @Nullable String cursor, Runnable pause)
             throws LinkException {

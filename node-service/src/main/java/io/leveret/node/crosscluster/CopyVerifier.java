@@ -12,37 +12,37 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of {@code standby verify}: see docs/internals/replication.md, "Verification". It reads checksums for about a second,
- * and then settles its suspects, so that the cursor is all that the next step needs. Pure; one thread. Bound: a page of names,
- * two pages of checksums, and {@link #MAX_SUSPECTS} ids beyond those.
+ * Runs one step of {@code standby verify}: see docs/internals/replication.md, "Verification". A step reads checksums
+ * for about a second, and then resolves its suspects, so that the next step needs only the cursor. Deterministic, and
+ * not thread-safe. Bound: a page of names, two pages of checksums, and {@link #MAX_SUSPECTS} further ids.
  */
 final class CopyVerifier {
-    /** With a page of each side on top, a recheck stays below {@link PairRequest#MAX_ID_RANGES}. */
+    /** Chosen so that a recheck, with one more page from each side, stays below {@link PairRequest#MAX_ID_RANGES}. */
     private static final int MAX_SUSPECTS = 4096;
 
     private static final long READ_MILLIS = 1_000;
 
-    /** For leaders that are new or changing. With the next, it keeps a step within the timeout of a control request. */
+    /** Retry budget for leader changes. Plus the catch-up time, it must fit in the control request timeout. */
     private static final long RETRY_MILLIS = 2_000;
 
     private static final long CATCH_UP_MILLIS = 7_000;
 
-    /** After one look, a settlement that a failover undoes, or a queue that is declared again, could pass for a difference. */
+    /** With one recheck, a settlement undone by a failover or a redeclared queue could appear as a difference. */
     private static final int RECHECKS = 2;
 
-    /** The two clusters. The calls block. */
+    /** Blocking access to the two clusters. */
     interface Clusters {
-        /** In the passive cluster. */
+        /** The number of queues in the passive cluster. */
         int queueCount();
 
-        /** The next names of the queues of either cluster, in their order. */
+        /** Returns the next page of queue names from both clusters, in sorted order. */
         List<String> queuesAfter(String name) throws LinkException;
 
         QueueCopyResponse queryPassive(String queue, IdRangeSet ids) throws LinkException;
 
         QueueCopyResponse queryActive(String queue, IdRangeSet ids) throws LinkException;
 
-        /** What the status of the link says now of each queue. */
+        /** Returns the current replication progress by queue name, according to the link's status. */
         Function<String, LinkProgress> linkProgress() throws LinkException;
 
         long nowMillis();
@@ -50,20 +50,20 @@ final class CopyVerifier {
         void pause();
     }
 
-    /** @param untilMillis the link claims to have copied all changes before this time; 0: the copy is not complete */
+    /** @param untilMillis the link reports all changes before this time as copied; 0 if the copy is incomplete */
     record LinkProgress(long untilMillis, @Nullable String reason) {}
 
     private final Clusters clusters;
     private final @Nullable String queueFilter;
     private long retryMillisSpent;
 
-    /** @param queueFilter null for all queues */
+    /** @param queueFilter the single queue to verify, or null for all queues */
     CopyVerifier(Clusters clusters, @Nullable String queueFilter) {
         this.clusters = clusters;
         this.queueFilter = queueFilter;
     }
 
-    /** @param cursor from the last step; null at first */
+    /** @param cursor the cursor returned by the previous step, or null for the first step */
     VerificationView step(@Nullable String cursor) throws LinkException {
         QueueComparison last = cursor == null ? null : QueueComparison.fromCursor(cursor);
         List<QueueComparison> checks = new ArrayList<>();
@@ -106,7 +106,7 @@ final class CopyVerifier {
         return clusters.queuesAfter(last == null ? "" : last.name);
     }
 
-    /** The passive side comes first: what it has then was committed before the active side is asked. */
+    /** Reads the passive side first, so that everything it holds was committed before the active side is queried. */
     private QueueComparison.PagePair read(String queue, IdRangeSet ids) throws LinkException {
         while (true) {
             long startMillis = clusters.nowMillis();
@@ -124,7 +124,7 @@ final class CopyVerifier {
         }
     }
 
-    /** A suspect is a difference only if it stays although the link claims to have caught up. */
+    /** Rechecks the suspects. A suspect is only a difference if it persists after the link reports having caught up. */
     private void resolveSuspects(List<QueueComparison> checks) throws LinkException {
         long deadline = clusters.nowMillis() + CATCH_UP_MILLIS - retryMillisSpent;
         for (int attempt = 0; attempt < RECHECKS; attempt++) {
@@ -151,7 +151,7 @@ final class CopyVerifier {
         checks.forEach(QueueComparison::confirmSuspects);
     }
 
-    /** No time is spent on a copy that is far behind. */
+    /** Whether any queue is slightly behind. Queues that are far behind are not worth waiting for. */
     private static boolean isAnyCatchingUp(
             List<QueueComparison> unresolved, Function<String, LinkProgress> progressByQueue, long readAtMillis) {
         return unresolved.stream()

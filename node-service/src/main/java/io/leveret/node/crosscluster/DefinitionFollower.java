@@ -26,13 +26,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the definitions of a passive vhost equal to those of the active one. It adds at once, and removes when {@link VhostReplicator}
- * says that all earlier messages have arrived. Only access is revoked at once. One thread; the methods block.
+ * Replicates the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
+ * Other removals wait until {@link VhostReplicator} reports that all earlier messages have arrived. Blocking, and not
+ * thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Stores the names of the users who came from the active cluster. */
+    /** Persists the names of the users that were copied from the active cluster. */
     @FunctionalInterface
     interface UserNameStore {
         void store(List<String> names) throws LinkException;
@@ -47,10 +48,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private Set<String> activeQueues = Set.of();
     private Set<String> localQueues;
 
-    /** What this vhost has too much. */
+    /** Pending removals of definitions that the active vhost no longer has. */
     private List<DefinitionChange> removals = List.of();
 
-    /** Those of them, encoded, that were known in the round {@link #removalBatchMillis}. They are made together. */
+    /**
+     * The encoded removals that were pending in the round at {@link #removalBatchMillis}. They are applied together.
+     */
     private final Set<ByteBuffer> removalBatch = new HashSet<>();
 
     private long removalBatchMillis;
@@ -58,12 +61,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private Set<String> queuesToDelete = Set.of();
     private Set<String> blockedQueues = Set.of();
 
-    /** The active cluster's users as they were copied last. Two links may bring one user, and must not undo each other for ever. */
+    /** The remote users as last copied, so that two links sharing a user do not keep overwriting each other. */
     private DefinitionsImage copiedUsers = DefinitionsImage.EMPTY;
 
     private Set<UserName> copiedNames = Set.of();
 
-    /** The local image that needs no change, or whose changes were refused. */
+    /** The last local image that was found to need no changes, or whose changes were refused. */
     private @Nullable DefinitionsImage checkedImage;
 
     private long checkedAtNanos;
@@ -88,7 +91,6 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return activeQueues;
     }
 
-    /** Those of the passive vhost. */
     Set<String> localQueues() {
         return localQueues;
     }
@@ -111,14 +113,13 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return queuesToDelete.stream().anyMatch(this::isDeadLettering);
     }
 
-    /** Why a definition cannot follow. An addition may only be waiting for a removal. */
+    /** The reason why definitions cannot be replicated, or null. Pending removals mask refused additions. */
     @Nullable
     String error() {
         String refusal = removals.isEmpty() ? additionRefusal : removalRefusal;
         return refusal == null ? null : "definition sync failed: " + refusal;
     }
 
-    /** Takes the answer to a poll. */
     void applyResponse(LinkResponse response) throws LinkException {
         SnapshotPatch patch = response.changes().patch();
         DefinitionsSnapshot newSnapshot =
@@ -166,7 +167,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
     }
 
-    /** Nodes of release 1.0.0 would drop the federation name and fail on a grant, so both wait for the flags of this cluster. */
+    /** Omits federation names and grants until their feature flags are on: release 1.0.0 cannot handle them. */
     private List<DefinitionChange> additions(Set<UserName> users) {
         List<DefinitionChange> additions = new ArrayList<>(desired.additions(localImage(), users));
         FeatureFlags flags = new FeatureFlags(local.services().store().cluster());
@@ -199,7 +200,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         List<DefinitionChange> due = removals.stream()
                 .filter(change -> removalBatch.contains(VhostDefinitions.encode(change)))
                 .toList();
-        // What makes way for a new queue of the same name goes first. The rest then waits for that queue, too.
+        // Removals that block a new queue of the same name go first. The others then also wait for that queue.
         List<DefinitionChange> blockingRemovals = due.stream()
                 .filter(change -> !blockedQueues.isEmpty()
                         && !Collections.disjoint(queuesDeletedBy(List.of(change), localImage()), blockedQueues))
@@ -262,7 +263,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 .toList();
     }
 
-    /** A user with permissions in another vhost here stays for that one. */
+    /** Computes the user deletions. A user who has permissions in another local vhost is kept. */
     private List<DefinitionChange> userDeletions(Set<UserName> users) {
         DefinitionsImage image = localImage();
         return users.stream()
@@ -273,7 +274,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 .toList();
     }
 
-    /** Deletes all queues, whose ids mean nothing in a new pair. Their messages are set aside. */
+    /** Deletes all queues and sets their messages aside, because their ids are meaningless in a new pair. */
     static void clearQueues(LocalVhost local) throws LinkException {
         DefinitionsImage image = local.services().store().image();
         List<DefinitionChange> removals = new VhostDefinitions(image, local.name()).queueDeletions();
@@ -286,7 +287,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         }
     }
 
-    /** The queues that these changes would delete, also with their exchanges. */
+    /** Returns the queues that these changes would delete, including those deleted along with an exchange. */
     private static Set<String> queuesDeletedBy(List<DefinitionChange> changes, DefinitionsImage initialImage) {
         Set<String> deleted = new TreeSet<>();
         DefinitionsImage image = initialImage;

@@ -2,7 +2,7 @@ package io.leveret.node.crosscluster;
 
 import java.io.IOException;
 
-/** A step of a replication link has failed. The message is for an operator, and has no password. */
+/** Thrown when a step of a replication link fails. The message is meant for operators, and contains no password. */
 public final class LinkException extends IOException {
     private final boolean isUnreachable;
 
@@ -15,7 +15,7 @@ public final class LinkException extends IOException {
         this.isUnreachable = isUnreachable;
     }
 
-    /** Whether the other cluster has given no answer at all. */
+    /** Whether the remote cluster did not respond at all. */
     boolean isUnreachable() {
         return isUnreachable;
     }

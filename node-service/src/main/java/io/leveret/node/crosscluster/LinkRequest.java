@@ -7,39 +7,47 @@ import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import java.util.List;
 
-/** What a passive cluster asks the active one: see docs/internals/formats.md, "Replication link". */
+/** A request from a passive cluster to the active one: see docs/internals/formats.md, "Replication link". */
 sealed interface LinkRequest {
     int VERSION = 1;
 
-    /** Asks for the {@link VhostSiteInfo}, which every answer has. */
+    /** Requests only the {@link VhostSiteInfo}, which every response includes. */
     record Hello() implements LinkRequest {}
 
-    /** Makes the vhost the active one of a pair, unless it is in one. It raises the revision, which a restore sets back. */
+    /** Pairs the vhost as the active side, if unpaired. Raises the revision, so that a restore is detectable. */
     record Attach() implements LinkRequest {}
 
     /**
-     * One round.
+     * The request for one replication round.
      *
-     * @param digest of the definitions that the asker has; others are sent
-     * @param acceptsMessages whether pulls may bring messages
+     * @param digest digest of the requester's definitions; the current ones are sent if they differ
+     * @param acceptsMessages whether pulls may return messages
      */
     record Poll(long digest, boolean acceptsMessages, List<QueueCopyRequest.Addressed> requests)
             implements LinkRequest {}
 
     /**
-     * A poll that is answered with {@link LinkResponse.Changes}. Needs a {@link VhostSiteInfo} with a history.
+     * A poll whose response includes {@link LinkResponse.Changes}. Requires a {@link VhostSiteInfo} with a history.
      *
-     * @param sinceIndex of the active cluster's metadata; the asker has heard the ends of queues up to there
+     * @param sinceIndex the active cluster's metadata index up to which the requester has received queue tombstones
      */
     record PollChanges(Poll poll, long sinceIndex) implements LinkRequest {}
 
-    /** An {@link Attach} that also leaves a mark in the history. Needs a {@link VhostSiteInfo} with a history. */
+    /** An {@link Attach} that also records a mark in the history. Requires a {@link VhostSiteInfo} with a history. */
     record Mark(String follower) implements LinkRequest {}
 
-    /** Begins a switchover. @param returnUris the URIs of the asker; empty for those that the active cluster has stored */
+    /**
+     * Starts a switchover.
+     *
+     * @param returnUris the requester's URIs, or empty to use those that the active cluster has stored
+     */
     record Yield(List<String> returnUris) implements LinkRequest {}
 
-    /** Makes the yielding vhost passive. @param epochBase the asker's, which names it as the successor */
+    /**
+     * Makes the yielding vhost passive.
+     *
+     * @param epochBase the requester's epoch base, which identifies it as the successor
+     */
     record HandOver(long revision, long epochBase) implements LinkRequest {}
 
     /** Cancels a switchover. */
@@ -74,7 +82,7 @@ sealed interface LinkRequest {
         return out.toByteArray();
     }
 
-    /** @throws CodecException when the bytes are no request of this version */
+    /** @throws CodecException if the bytes are not a valid request of this version */
     static LinkRequest decode(byte[] bytes) {
         RecordReader in = new RecordReader(bytes);
         int version = in.getByte();

@@ -14,9 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link LinkRequest}.
+ * The response to a {@link LinkRequest}.
  *
- * @param definitions of the vhost; null unless a poll had another digest, and no patch leads from there
+ * @param definitions the vhost's definitions; null unless the poll's digest differed and no patch is available
  */
 record LinkResponse(
         VhostSiteInfo site,
@@ -28,10 +28,10 @@ record LinkResponse(
     }
 
     /**
-     * What has happened since the last poll.
+     * The changes since the last poll.
      *
-     * @param patch leads from the definitions that the asker has to the present ones
-     * @param tombstones null if they are unknown
+     * @param patch transforms the requester's definitions into the current ones
+     * @param tombstones the queue tombstones, or null if they are unknown
      */
     record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
         static final Changes UNKNOWN = new Changes(null, null);
@@ -98,7 +98,7 @@ record LinkResponse(
         return out.toByteArray();
     }
 
-    /** @throws LinkException when it is a refusal, or cannot be read */
+    /** @throws LinkException if the response is a refusal or is malformed */
     static LinkResponse decode(byte[] bytes) throws LinkException {
         try {
             RecordReader in = new RecordReader(bytes);

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the replication link of another cluster. Any node does, and keeps nothing between two requests but the latest
- * snapshots of the definitions and the {@link QueueTombstones}: the leaders have the sessions. Any thread. Bound: one request for each channel of an administrator.
+ * Serves the requests of another cluster's replication link, on any node. The sessions live on the queue leaders, so
+ * the only state between requests is the latest definition snapshots and the {@link QueueTombstones}. Thread-safe.
+ * Bound: one request per administrator channel.
  */
 public final class LinkServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LinkServer.class);
@@ -34,7 +35,7 @@ public final class LinkServer implements AutoCloseable {
     private final LinkServices services;
     private final WorkerPool pollPool = new WorkerPool("replication", THREADS, MAX_QUEUED_REQUESTS);
 
-    /** Changes of role block, and must not hold up the polls of other vhosts. */
+    /** A separate pool, because role changes block and must not delay the polls of other vhosts. */
     private final WorkerPool roleChangePool = new WorkerPool("replication-roles", 1, MAX_QUEUED_REQUESTS);
 
     private final Map<VhostName, SnapshotCache> snapshotsByVhost = new ConcurrentHashMap<>();
@@ -42,13 +43,13 @@ public final class LinkServer implements AutoCloseable {
 
     public LinkServer(LinkServices services) {
         this.services = services;
-        // Early, so that no image is newer than the ends.
+        // Register early, so that the tombstones are never older than the published image.
         services.store().addEarlyListener(tombstones);
     }
 
-    /** The stage does not fail: a refusal is an answer. */
+    /** Handles a request. The stage never fails: errors are encoded as a refusal. */
     public CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
-        // With older metadata a replaced leader could answer that nothing has changed.
+        // Wait for current metadata, or a deposed leader could respond that nothing has changed.
         return services.store()
                 .clusterUpToDate()
                 .thenComposeAsync(image -> handle(image, vhost, LinkRequest.decode(request)), pollPool)
@@ -87,7 +88,7 @@ public final class LinkServer implements AutoCloseable {
         return VhostSiteInfo.of(services.store().storeId(), image, vhost);
     }
 
-    /** @param sinceIndex null if the asker takes no {@link LinkResponse.Changes} */
+    /** @param sinceIndex null if the requester does not support {@link LinkResponse.Changes} */
     private CompletionStage<LinkResponse> handlePoll(
             ClusterImage image, VhostName vhost, LinkRequest.Poll poll, @Nullable Long sinceIndex) {
         if (!poll.requests().stream()
@@ -140,7 +141,7 @@ public final class LinkServer implements AutoCloseable {
         }
     }
 
-    /** The revision of a yielding vhost names its switchover, and must stay. */
+    /** Pairs the vhost or raises its revision, except while yielding, when the revision identifies the switchover. */
     private VhostReplicationState attach(VhostReplicationState current) {
         if (!current.isPaired()) {
             return current.with(newPair());
@@ -160,7 +161,7 @@ public final class LinkServer implements AutoCloseable {
         return new VhostReplicationState.Pair(HexFormat.of().formatHex(id), 0);
     }
 
-    /** Nothing is blocked unless this cluster can replicate from the other one afterwards. */
+    /** Verifies that this cluster can replicate from the other one, before any publishers are blocked. */
     private List<String> verifyReturnUris(LocalVhost vhost, List<String> providedUris) throws LinkException {
         VhostReplicationState localState = vhost.replication();
         List<String> returnUris = providedUris.isEmpty() ? localState.source() : providedUris;

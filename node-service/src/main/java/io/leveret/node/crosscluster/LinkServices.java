@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What replication links need of their node.
+ * The node services that replication links depend on.
  *
- * @param alarm why publishers are blocked; null when they are not
+ * @param alarm supplies the reason why publishers are blocked, or null if they are not
  */
 public record LinkServices(
         MetadataStore store,

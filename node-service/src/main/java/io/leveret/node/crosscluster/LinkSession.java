@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replication link during one connection to the active cluster. One thread; the methods block. */
+/** The state of a replication link for one connection to the active cluster. Blocking, and not thread-safe. */
 final class LinkSession implements VhostReplicator.ClusterAccess {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSession.class);
     private static final long STORE_INTERVAL_MILLIS = 60_000;
 
-    /** Two passive clusters of one active cluster get different bases. */
+    /** Range of the random offset that gives two passive clusters of one active cluster different epoch bases. */
     private static final int EPOCH_BASE_JITTER = 1 << 24;
 
     private final LocalVhost local;
@@ -37,12 +37,12 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     private @Nullable String alarm;
     private boolean hasTriedLegacyCleanup;
 
-    /** The index of the active cluster's metadata at the last mark, and at the last comparison. */
+    /** The active cluster's metadata index at the last mark, and at the last comparison. */
     private long markedIndex;
 
     private long comparedIndex;
 
-    /** Checks the active cluster, and prepares the vhost. @param previousStatus how far an earlier run has come */
+    /** Validates the active cluster and prepares the vhost, resuming from the progress in {@code previousStatus}. */
     LinkSession(
             LocalVhost local,
             VhostReplicationState initialState,
@@ -58,7 +58,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         if (pairId.isEmpty()) {
             remoteSite = activeCluster.send(new LinkRequest.Attach()).site();
             DefinitionFollower.clearQueues(local);
-            // An empty copy has nothing in doubt.
+            // An empty copy has no queues in doubt.
             pairId = updateState((current, image) -> current.with(remoteSite.pair())
                             .with(remoteSite.copiedUntil(0))
                             .with(current.history().withoutMark().withCheckedIndex(remoteSite.metadataIndex())))
@@ -78,7 +78,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                 local.services().randomness()::nextLong);
     }
 
-    /** Whether an operator has changed nothing since this run began. */
+    /** Whether the vhost's role, source and pair are unchanged since this session started. */
     boolean isStillValid(VhostReplicationState current) {
         return current.role() == VhostReplicationState.Role.PASSIVE
                 && current.source().equals(sourceUris)
@@ -94,7 +94,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         });
     }
 
-    /** What the passive vhost must record before it takes anything from the site. */
+    /** Returns the state that the passive vhost must store before it accepts any data from the remote site. */
     private VhostReplicationState alignWithRemote(VhostReplicationState current, ClusterImage image)
             throws LinkException {
         String error = remoteSite.incompatibilityReason(current);
@@ -106,7 +106,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                         ? current
                         : current.with(remoteSite.pair()).with(current.history().withoutMark());
         if (remoteSite.epochBase() != current.progress().activeBase()) {
-            // A forced start may have lost queues there, so what is only here must be set aside.
+            // The active cluster may have lost queues in a forced start, so data that exists only locally must be set
+            // aside.
             next = next.with(remoteSite.copiedUntil(0)).with(next.history().withCheckedIndex(0));
         }
         long base = EpochRanges.requiredPassiveBase(
@@ -141,7 +142,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         }
     }
 
-    /** Lets the next node that runs the link know the lag, even if the active cluster is gone by then. */
+    /** Stores the progress, so that the link's next node can report the lag even if the active cluster is gone. */
     void storeProgress() throws LinkException {
         long untilMillis = replicator.syncedUntilMillis();
         updateState((current, image) -> remoteSite.incompatibilityReason(current) == null
@@ -161,7 +162,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                 && !withCheckedIndex(current).equals(current);
     }
 
-    /** Only an index up to the last mark means the same after the active cluster has gone back. */
+    /** Sets the checked index, capped at the last mark, because a rolled-back cluster may reuse later indexes. */
     private VhostReplicationState withCheckedIndex(VhostReplicationState current) {
         return current.with(current.history()
                 .withCheckedIndex(Math.min(
@@ -169,8 +170,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     /**
-     * Leaves a mark that is later than the epochs of the leaders that have answered. A cluster that goes back and gives out
-     * these epochs again then lacks it.
+     * Records a mark that is later than the epochs of all leaders that have responded. If the active cluster is rolled
+     * back and reuses those epochs, the missing mark reveals it.
      */
     private void recordMark() throws LinkException {
         String storedFollower = local.replication().history().follower();
@@ -194,7 +195,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         }
     }
 
-    /** Until its shovel has stopped, that may declare its queue again. */
+    /** Whether the legacy shovel is still running, in which case it may redeclare its queue. */
     private boolean isLegacyLinkRunning() {
         return local.services()
                 .store()
@@ -238,7 +239,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         if (response.responses().stream().anyMatch(QueueCopyResponse.Compared.class::isInstance)) {
             comparedIndex = remoteSite.metadataIndex();
         }
-        // The revision of a yielding vhost names its switchover, so the mark has to wait.
+        // A yielding vhost's revision identifies its switchover, and a mark would change it, so defer the mark.
         if (comparedIndex > markedIndex && remoteSite.role() == VhostReplicationState.Role.ACTIVE) {
             recordMark();
         }
@@ -259,12 +260,11 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         local.setAside(queue, ids, "the active cluster does not have them, and has not settled them");
     }
 
-    /** Sends a request that changes the role of the other cluster. */
     void sendStateChange(LinkRequest request) throws LinkException {
         remoteSite = activeCluster.send(request).site();
     }
 
-    /** The other cluster at its last answer. */
+    /** The remote cluster's state as of its last response. */
     VhostSiteInfo remoteSite() {
         return remoteSite;
     }
@@ -273,7 +273,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         return replicator;
     }
 
-    /** Why the last round has not copied everything that it should; null if it has. */
+    /** The reason why the last round did not copy everything it should have, or null. */
     @Nullable
     String error() {
         return alarm == null

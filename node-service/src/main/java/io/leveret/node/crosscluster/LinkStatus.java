@@ -11,10 +11,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replication link has found in its last round. Pure.
+ * The status of a replication link after its last round. Deterministic.
  *
  * @param untilMillis see {@link CopyProgress#syncedUntilMillis}
- * @param roundEndMillis when the round ended; 0 before the first
+ * @param roundEndMillis the end time of the round; 0 before the first
  */
 record LinkStatus(
         long untilMillis,
@@ -24,7 +24,7 @@ record LinkStatus(
         @Nullable String error) {
     static final LinkStatus NONE = new LinkStatus(0, 0, List.of(), 0, null);
 
-    /** Older counts say nothing about the active cluster any more. */
+    /** Message counts older than this are stale, and are not reported. */
     private static final long MAX_COUNT_AGE_MILLIS = 5_000;
 
     private static final String INCOMPLETE_PREFIX = "not complete: ";

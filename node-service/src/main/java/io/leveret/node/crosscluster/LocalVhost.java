@@ -37,22 +37,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** One vhost of this cluster, as a replication link changes it. Any thread; the methods block. */
+/** The operations that a replication link performs on a local vhost. Blocking, and thread-safe. */
 record LocalVhost(LinkServices services, VhostName name) {
-    /** The ids of what a link sets aside begin so. */
     static final String SET_ASIDE_PREFIX = "copy-";
 
     private static final long RESPONSE_TIMEOUT_SECONDS = 30;
     private static final int MAX_ATTEMPTS = 5;
     private static final int MAX_IN_FLIGHT_PROPOSALS = 64;
 
-    /** The next revision of a {@link VhostReplicationState}. */
     @FunctionalInterface
     interface StateUpdate {
         VhostReplicationState apply(VhostReplicationState current, ClusterImage image) throws LinkException;
     }
 
-    /** As this node has applied it. */
+    /** The vhost's replication state, as applied on this node. */
     VhostReplicationState replication() {
         return services.store().image().replication(name);
     }
@@ -66,7 +64,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         return await(services.store().clusterUpToDate());
     }
 
-    /** Tries again if somebody else changes it meanwhile. */
+    /** Updates the replication state, retrying on concurrent modification. */
     VhostReplicationState updateState(StateUpdate update) throws LinkException {
         for (int attempt = 1; ; attempt++) {
             ClusterImage image = awaitCurrentImage();
@@ -89,7 +87,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         }
     }
 
-    /** Changes the definitions of the passive vhost. Changes of one kind are proposed together. @return the first refusal */
+    /** Applies definition changes, pipelining those of the same kind. Returns the first refusal, if any. */
     Optional<String> applyDefinitions(List<DefinitionChange> changes) throws LinkException {
         List<Outcome> outcomes = new ArrayList<>();
         Deque<CompletionStage<Outcome>> inFlight = new ArrayDeque<>();
@@ -101,7 +99,7 @@ record LocalVhost(LinkServices services, VhostName name) {
                 outcomes.add(await(inFlight.remove()));
             }
         }
-        // A deletion may have taken the next object with it.
+        // Ignore NOT_FOUND: an earlier deletion may have cascaded to the object.
         return outcomes.stream()
                 .filter(outcome ->
                         outcome.isRefused() && outcome.requireRefusal().kind() != Outcome.RefusalKind.NOT_FOUND)
@@ -113,7 +111,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         return await(services.leaders().dispatch(services.store().cluster(), name, requests, false));
     }
 
-    /** The first of these queues that has messages, or does not tell. */
+    /** Returns the first of these queues that has messages or does not respond. */
     Optional<String> firstWithMessages(Collection<String> queues) throws LinkException {
         List<QueueCopyRequest.Addressed> requests = queues.stream()
                 .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.Survey(0, MessageId.ZERO)))
@@ -126,7 +124,7 @@ record LocalVhost(LinkServices services, VhostName name) {
                 .findFirst();
     }
 
-    /** Sets the messages of a queue aside from an id on, before it is deleted. */
+    /** Sets aside a queue's messages from the given id onwards, before the queue is deleted. */
     void setAsideFrom(String queue, MessageId fromId, String reason) throws LinkException {
         QueueCopyResponse response = queryLeaders(
                         List.of(new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, fromId))))
@@ -144,7 +142,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         }
     }
 
-    /** Stores messages in the data directory of this node. They stay in their queue. */
+    /** Copies messages to this node's data directory, without removing them from their queue. */
     void setAside(String queue, IdRangeSet ids, String reason) throws LinkException {
         ClusterImage image = services.store().cluster();
         QueuePlacement placement = image.placement(new QueueName(name, queue));
@@ -152,7 +150,7 @@ record LocalVhost(LinkServices services, VhostName name) {
         if (placement == null || !pages.hasNext()) {
             return;
         }
-        // The same for the same messages, so that a repeated attempt stores nothing twice.
+        // Derive the id from the content, so that a retry does not store the messages twice.
         String content = name + " " + queue + " " + placement.incarnation() + " "
                 + image.definitions().replication(name).epochBase() + " " + ids;
         String id = SET_ASIDE_PREFIX

@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Sends a {@link PairRequest} to the other cluster, and reads its answer. One thread; the methods block. */
+/** Sends {@link PairRequest}s to the remote cluster, and decodes the responses. Blocking, and not thread-safe. */
 record PairClient(RemoteClusterConnection remote) {
-    /** How release 1.0.0 refuses all of these requests. */
+    /** The error text with which release 1.0.0 refuses all of these requests. */
     private static final String UNKNOWN_TYPE_ERROR = "a replication request of type";
 
-    /** A cluster that does not know reports ignores them. */
+    /** Sends a status report. Clusters that do not support reports ignore it. */
     void sendReport(PairRequest.Report report) throws LinkException {
         send(report, in -> true);
     }
 
-    /** Whether each auto-delete queue has consumers. It lacks those of which that is not known. */
+    /** Returns whether each auto-delete queue has consumers. Queues whose state is unknown are omitted. */
     Map<String, Boolean> fetchConsumerPresence() throws LinkException {
         Map<String, Boolean> queues = new LinkedHashMap<>();
         send(
@@ -46,7 +46,7 @@ record PairClient(RemoteClusterConnection remote) {
                 + " Nothing was compared. Upgrade all its nodes; replication is not affected");
     }
 
-    /** Empty if the other cluster is too old for the request. */
+    /** Sends a request, and decodes the response. Returns empty if the remote cluster is too old to support it. */
     private <T> Optional<T> send(PairRequest request, Function<RecordReader, T> decoder) throws LinkException {
         try {
             RecordReader in = new RecordReader(remote.sendRaw(request.encode()));

@@ -19,19 +19,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one vhost in touch with the other cluster of its pair, on a thread and a connection of its own, so that it also works
- * while the replication link fails. A passive vhost reports its state, and learns which auto-delete queues have consumers. An
- * active one looks whether the other side is active, too, and stores its federation name. Any thread may call it.
+ * Exchanges one vhost's status with the other cluster of its pair. It has its own thread and connection, so that it
+ * keeps working while the replication link is down. A passive vhost reports its state, and fetches which auto-delete
+ * queues have consumers. An active vhost checks whether the remote side is also active, and stores its federation name.
+ * Thread-safe.
  */
 final class PairMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(PairMonitor.class);
     private static final long STEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The other cluster logs each refused login. */
+    /** Backoff after a refused login, because the remote cluster logs each one. */
     private static final long REFUSED_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** In place of the id of the cluster that this one has probed. */
+    /** Placeholder cluster id for the result of this cluster's own probe. */
     private static final String PROBE_CLUSTER_ID = "probed";
 
     private final LocalVhost local;
@@ -47,10 +48,10 @@ final class PairMonitor {
     private int failures;
     private boolean isDualActive;
 
-    /** The name of the cluster at the last step; null unless the vhost was active then. */
+    /** The cluster name at the last step, or null if the vhost was not active then. */
     private @Nullable String clusterName;
 
-    /** @param linkState the state of the replication link, which runs on this node too */
+    /** @param linkState supplies the state of the replication link, which runs on the same node */
     PairMonitor(
             LocalVhost local, RemoteClusterStatusCache statusCache, Supplier<StandbyView.@Nullable Link> linkState) {
         this.local = local;
@@ -118,18 +119,18 @@ final class PairMonitor {
     private void report(RemoteClusterConnection activeCluster, VhostReplicationState localState) throws LinkException {
         StandbyView.Link state = linkState.get();
         if (state != null) {
-            // Its advice is for this cluster, and is shown in the other one.
+            // Add a prefix, because the reason is shown in the active cluster but applies to this one.
             String reason = state.reason() == null ? null : "on the follower: " + state.reason();
             new PairClient(activeCluster).sendReport(report(localState, state.state(), state.lagMillis(), reason));
         }
         VhostSiteInfo site = activeCluster.send(new LinkRequest.Hello()).site();
-        // Consumers of another history must not end a queue whose messages exist only here.
+        // Consumer activity in a diverged history must not auto-delete a queue whose messages exist only locally.
         if (site.role() != VhostReplicationState.Role.PASSIVE && site.incompatibilityReason(localState) == null) {
             QueueInspector.syncConsumerPresence(local, activeCluster);
         }
     }
 
-    /** This side is active before and after the other one's answer, in one term, so both were active at that moment. */
+    /** Checks whether both sides are active. The local role and term must hold before and after the request. */
     private void probe(RemoteClusterConnection remoteCluster) throws LinkException {
         VhostReplicationState before = local.awaitCurrentImage().definitions().replication(local.name());
         VhostSiteInfo site = remoteCluster.send(new LinkRequest.Hello()).site();
@@ -140,7 +141,7 @@ final class PairMonitor {
                         .noneMatch(VhostReplicationState.Role.PASSIVE::equals)
                 && localState.pair().equals(before.pair())
                 && site.pair().isSame(localState.pair())
-                // A DNS name may lead here after a failover.
+                // After a failover, a DNS name may resolve to this cluster.
                 && !site.belongsTo(image);
         if (!isDualActive) {
             statusCache.remove(local.name(), PROBE_CLUSTER_ID);
@@ -165,7 +166,7 @@ final class PairMonitor {
         return new PairRequest.Report(id, name, localState.pair().id(), state, lagMillis, reason);
     }
 
-    /** See {@link VhostSettings#federationName}. As outside of a pair, it changes when the active cluster is renamed. */
+    /** Updates {@link VhostSettings#federationName} if it is unset, or if the active cluster was renamed. */
     private void updateFederationName() throws LinkException {
         ClusterImage image = local.services().store().cluster();
         DefinitionsImage definitions = image.definitions();

@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the clusters of a pair ask each other beside the replication itself: see docs/internals/formats.md, "Requests beside the
- * link". None changes anything that is stored.
+ * An auxiliary request between the clusters of a pair: see docs/internals/formats.md, "Requests beside the link". None
+ * of them changes stored state.
  */
 sealed interface PairRequest {
     int VERSION = 1;
 
-    /** The types below it are those of {@link LinkRequest}. */
+    /** Lower type codes belong to {@link LinkRequest}. */
     int FIRST_TYPE = 32;
 
     int MAX_TEXT_LENGTH = 1000;
@@ -22,10 +22,10 @@ sealed interface PairRequest {
     int MAX_ID_RANGES = 8192;
 
     /**
-     * Tells how the sender is.
+     * Reports the sender's status.
      *
-     * @param clusterId its id
-     * @param state of its link; empty if the sender is active
+     * @param clusterId the sender's cluster id
+     * @param state the state of the sender's link; empty if the sender is active
      */
     record Report(
             String clusterId,
@@ -52,13 +52,13 @@ sealed interface PairRequest {
         }
     }
 
-    /** Asks which auto-delete queues have consumers. */
+    /** Requests the consumer status of the auto-delete queues. */
     record ConsumerPresence() implements PairRequest {}
 
-    /** Asks for the names of the first {@link #MAX_QUEUES} replicated queues after this one. */
+    /** Requests the names of up to {@link #MAX_QUEUES} replicated queues that sort after the given name. */
     record ListQueues(String after) implements PairRequest {}
 
-    /** Asks for the checksums of the oldest messages among the ids. */
+    /** Requests the checksums of the oldest messages with the given ids. */
     record Checksum(String queue, IdRangeSet ids) implements PairRequest {}
 
     static boolean isPairRequest(byte[] bytes) {
@@ -88,7 +88,7 @@ sealed interface PairRequest {
         return out.toByteArray();
     }
 
-    /** @throws CodecException when the bytes are no such request */
+    /** @throws CodecException if the bytes are not a valid request */
     static PairRequest decode(byte[] bytes) {
         RecordReader in = new RecordReader(bytes, 1, bytes.length - 1);
         int type = in.getByte();

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Answers a {@link PairRequest}. Any thread. Bound: one request for each channel of an administrator. */
+/** Handles {@link PairRequest}s. Thread-safe. Bound: one request per administrator channel. */
 final class PairServer implements AutoCloseable {
-    /** The other cluster recognises this text. */
+    /** The remote cluster matches on this exact text. */
     static final String FLAG_DISABLED_ERROR = "its feature flag " + Feature.STANDBY_VERIFY.flag() + " is disabled";
 
     private static final int MAX_QUEUED_REQUESTS = 10_000;
@@ -26,7 +26,7 @@ final class PairServer implements AutoCloseable {
         this.statusCache = statusCache;
     }
 
-    /** The stage does not fail: a refusal is an answer. */
+    /** Handles a request. The stage never fails: errors are encoded as a refusal. */
     CompletionStage<byte[]> handle(VhostName vhost, byte[] request) {
         return services.store()
                 .clusterUpToDate()

@@ -15,25 +15,25 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The comparison of one queue by a {@link CopyVerifier}. It covers the messages that either side had at its first page. A
- * message or a queue that only one side has is a <i>suspect</i>, because replication may just be carrying the change. Pure; one
- * thread.
+ * The state of a {@link CopyVerifier}'s comparison of one queue. It covers the messages that either side had when the
+ * first page was read. A message or queue that exists on only one side is a <i>suspect</i>, because the change may
+ * still be in flight. Deterministic, and not thread-safe.
  */
 final class QueueComparison {
     private static final int CURSOR_VERSION = 1;
     private static final int MAX_CURSOR_LENGTH = 8192;
     private static final int MAX_REASON_LENGTH = 500;
 
-    /** The answers of the passive and the active leader. If the first has refused, both are its refusal. */
+    /** The responses of the passive and the active leader. If the passive leader refused, both hold its refusal. */
     record PagePair(QueueCopyResponse passive, QueueCopyResponse active) {}
 
-    /** Asks both sides for the oldest messages among the ids. */
+    /** Fetches from both sides the checksums of the oldest messages with the given ids. */
     @FunctionalInterface
     interface PageReader {
         PagePair read(String queue, IdRangeSet ids) throws LinkException;
     }
 
-    /** What was found, the worst last. */
+    /** The result of the comparison, in order of increasing severity. */
     private enum Finding {
         NONE,
         DELETED,
@@ -42,7 +42,7 @@ final class QueueComparison {
         DIFFERENT
     }
 
-    /** The ids of a page that one side has alone. The incarnation of a queue is 0 where it does not exist. */
+    /** The ids in a page that exist on only one side, and the queue's incarnation on each side (0 if it is absent). */
     private record Difference(
             MessageId to,
             MessageId last,
@@ -72,7 +72,7 @@ final class QueueComparison {
     private IdRangeSet passiveOnly = new IdRangeSet();
     private IdRangeSet activeOnly = new IdRangeSet();
 
-    /** The page that has found the queue on one side only. */
+    /** The page that showed the queue to exist on only one side, or null. */
     private @Nullable Difference oneSidedPage;
 
     QueueComparison(String name) {
@@ -87,7 +87,7 @@ final class QueueComparison {
         return oneSidedPage != null || !passiveOnly.isEmpty() || !activeOnly.isEmpty();
     }
 
-    /** Compares the next page. @return the number of new suspects */
+    /** Compares the next page, and returns the number of new suspects. */
     long readNext(PageReader reader) throws LinkException {
         Difference page = compare(reader, IdRangeSet.range(lastComparedId.next(), endId));
         if (page == null) {
@@ -106,7 +106,7 @@ final class QueueComparison {
         return page.passiveOnly.size() + page.activeOnly.size();
     }
 
-    /** Reads the suspects again, and keeps those that are still on the same side alone. */
+    /** Reads the suspects again, and keeps those that still exist only on the same side. */
     void recheck(PageReader reader) throws LinkException {
         IdRangeSet remaining = passiveOnly.copy();
         remaining.addAll(activeOnly);
@@ -132,7 +132,7 @@ final class QueueComparison {
         skipped += totalBeforeRecheck - compared - stillPassiveOnly.size() - stillActiveOnly.size();
     }
 
-    /** Counts the messages that both sides have. Null if a leader has refused, which ends the comparison. */
+    /** Compares one page, and updates the counts. Returns null, ending the comparison, if a leader refuses. */
     private @Nullable Difference compare(PageReader reader, IdRangeSet ids) throws LinkException {
         PagePair pages = reader.read(name, ids);
         if (!(pages.passive instanceof QueueCopyResponse.Checksums passivePage
@@ -182,12 +182,12 @@ final class QueueComparison {
                 .toList();
     }
 
-    /** The link has not caught up, so the suspects may still be on their way. */
+    /** Reports the queue as behind: the link has not caught up, so the suspects may still be in flight. */
     void markBehind(String explanation) {
         countSuspects(Finding.BEHIND, explanation);
     }
 
-    /** The suspects that are left are differences. */
+    /** Reports the remaining suspects as differences. */
     void confirmSuspects() {
         String description = oneSidedPage != null
                 ? oneSidedPage.passiveIncarnation == 0
@@ -237,7 +237,7 @@ final class QueueComparison {
         return new VerificationView.Queue(name, result, compared, different, missing, extra, skipped, reason);
     }
 
-    /** All but the suspects, of which none is left after a step. */
+    /** Encodes the state as a cursor. Suspects are omitted, because none remain after a step. */
     String toCursor() {
         RecordWriter out = new RecordWriter();
         out.putByte(CURSOR_VERSION);

@@ -11,23 +11,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows which messages of the copy were deleted on purpose with their queue. A deletion covers only what the active queue still
- * had, so it counts for nothing while the queue is in doubt: from a possible loss until the next comparison. Pure; one thread.
- * Bound: an entry for each queue of the copy.
+ * Tracks which replicated messages were intentionally deleted along with their queue. A deletion only covers what the
+ * active queue still held, so it is ignored while the queue is in doubt, that is, from a possible loss until the next
+ * comparison. Deterministic, and not thread-safe. Bound: one entry per replicated queue.
  */
 final class QueueDeletionTracker {
     private final Set<String> queuesInDoubt = new HashSet<>();
 
-    /** By queue, the last epoch of its latest deletion that counts. */
+    /** For each queue, the last epoch covered by its latest valid deletion. */
     private final Map<String, Long> deletedEpochs = new HashMap<>();
 
-    /** Queues of which such a deletion is the last news. */
+    /** Queues whose most recent event is a valid deletion. */
     private final Set<String> deletedQueues = new HashSet<>();
 
     private long receivedIndex;
     private long checkedIndex;
 
-    /** The index that is checked once the copy is complete until {@link #pendingMillis}, which is 0 for none. */
+    /** The index that becomes the checked index once the copy is complete up to {@link #pendingMillis} (0 if none). */
     private long pendingIndex;
 
     private long pendingMillis;
@@ -38,17 +38,22 @@ final class QueueDeletionTracker {
         this.checkedIndex = checkedIndex;
     }
 
-    /** The index of the active cluster's metadata up to which its {@link QueueTombstones} are heard. */
+    /** The index in the active cluster's metadata up to which its {@link QueueTombstones} have been received. */
     long receivedIndex() {
         return receivedIndex;
     }
 
-    /** At this index no queue was in doubt, and all earlier deletions are made. Another link can go on from there. */
+    /** The index from which a new link can resume: no queue was in doubt, and all deletions were applied. */
     long checkedIndex() {
         return checkedIndex;
     }
 
-    /** @param tombstones those since {@link #receivedIndex}; null if they are unknown @param queues those of the copy */
+    /**
+     * Records the queue deletions and losses that a poll returned.
+     *
+     * @param tombstones the tombstones since {@link #receivedIndex}, or null if they are unknown
+     * @param queues the queues of the passive vhost
+     */
     void recordTombstones(@Nullable List<QueueTombstones.Tombstone> tombstones, long index, Set<String> queues) {
         if (tombstones == null || receivedIndex == 0) {
             queuesInDoubt.addAll(queues);
@@ -72,7 +77,7 @@ final class QueueDeletionTracker {
         }
     }
 
-    /** Notes the answer of an active leader. @return the same, with deleted messages as settled rather than unknown */
+    /** Records an active leader's response, and reclassifies its deleted messages from unknown to settled. */
     QueueCopyResponse applyDeletions(String queue, QueueCopyResponse response) {
         if (response instanceof QueueCopyResponse.Batch) {
             queuesInDoubt.remove(queue);
@@ -86,18 +91,22 @@ final class QueueDeletionTracker {
         return response;
     }
 
-    /** Whether all messages of this copy were deleted on purpose. */
+    /** Whether all messages of this queue were intentionally deleted. */
     boolean isDeleted(String queue) {
         return deletedQueues.contains(queue);
     }
 
-    /** No deletion covers the messages from this id on. */
+    /** Returns the first message id that no deletion covers. */
     MessageId firstUndeletedId(String queue) {
         Long epoch = deletedEpochs.get(queue);
         return epoch == null ? MessageId.ZERO : new MessageId(epoch + 1, 0);
     }
 
-    /** Ends the round that began at this time. @param untilMillis the copy is complete until then */
+    /**
+     * Called at the end of a round.
+     *
+     * @param untilMillis the time up to which the copy is complete
+     */
     void onRoundCompleted(long roundStartMillis, long untilMillis) {
         if (pendingMillis == 0 && queuesInDoubt.isEmpty()) {
             pendingIndex = receivedIndex;

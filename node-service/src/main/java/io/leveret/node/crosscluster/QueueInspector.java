@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Asks the leaders of this cluster about the replicated queues of a vhost. Any thread; the stages do not fail. */
+/** Queries this cluster's leaders about a vhost's replicated queues. The returned stages never fail. Thread-safe. */
 record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost) {
-    /** Whether all nodes know these calls. */
+    /** Whether all nodes support these requests. */
     boolean isEnabled() {
         return new FeatureFlags(image).isEnabled(Feature.STANDBY_VERIFY);
     }
@@ -53,7 +53,7 @@ record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost
                 .toList();
     }
 
-    /** Whether each auto-delete queue has consumers. It lacks those whose leader does not answer. */
+    /** Returns whether each auto-delete queue has consumers. Queues whose leader does not respond are omitted. */
     CompletionStage<Map<String, Boolean>> consumerPresence() {
         List<QueueCopyRequest.Addressed> requests = autoDeleteQueues().stream()
                 .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.GetConsumerStatus()))
@@ -73,7 +73,7 @@ record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost
         return services.leaders().dispatch(image, vhost, requests, false);
     }
 
-    /** Tells the passive auto-delete queues whether they have consumers in the other cluster. It blocks. */
+    /** Copies the consumer status of the remote cluster's auto-delete queues to the passive queues. Blocks. */
     static void syncConsumerPresence(LocalVhost local, RemoteClusterConnection remote) throws LinkException {
         QueueInspector inspector =
                 new QueueInspector(local.services(), local.services().store().cluster(), local.name());

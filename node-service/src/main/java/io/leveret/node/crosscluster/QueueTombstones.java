@@ -16,13 +16,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest deletions and losses of queues in replicated vhosts, as this node has applied them. They tell a passive cluster why
- * something is absent. Any thread. Bound: {@link #MAX_ENTRIES} entries, in memory only.
+ * Records recent deletions and losses of queues in replicated vhosts, as applied on this node, so that a passive
+ * cluster can determine why something is missing. Thread-safe. Bound: {@link #MAX_ENTRIES} entries, in memory only.
  */
 final class QueueTombstones implements MetadataListener {
     private static final int MAX_ENTRIES = 50_000;
 
-    /** @param deletedEpoch the last epoch of a queue that was deleted on purpose; 0 if the queue may have lost messages */
+    /** @param deletedEpoch the last epoch of an intentionally deleted queue; 0 if the queue may have lost messages */
     record Tombstone(String queue, long deletedEpoch) {
         boolean isLoss() {
             return deletedEpoch == 0;
@@ -33,7 +33,7 @@ final class QueueTombstones implements MetadataListener {
 
     private final Deque<Entry> entries = new ArrayDeque<>();
 
-    /** The entries are complete after this index of the metadata. */
+    /** The metadata index after which the entries are complete. */
     private long completeAfterIndex = Long.MAX_VALUE;
 
     @Override
@@ -67,12 +67,12 @@ final class QueueTombstones implements MetadataListener {
         if (before == null || (after != null && after.lossyEpoch() == before.lossyEpoch())) {
             return null;
         }
-        // Who deletes a queue without a leader gives its messages up because they are out of reach.
+        // Deleting a leaderless queue counts as a loss: its messages were given up only because they were unreachable.
         boolean isDeletion = after == null && isIntentional && before.leader() != null;
         return new Tombstone(change.queue().value(), isDeletion ? before.epoch() : 0);
     }
 
-    /** Those after one index up to another, oldest first; null if this node does not know them all. */
+    /** Returns the tombstones in the index range (after, upTo], oldest first, or null if some may be missing. */
     synchronized @Nullable List<Tombstone> between(VhostName vhost, long after, long upTo) {
         if (after != upTo && (after < completeAfterIndex || after > upTo)) {
             return null;

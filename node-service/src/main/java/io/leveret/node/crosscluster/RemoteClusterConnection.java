@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A connection to one node of the other cluster. One thread; the methods block. */
+/** A connection to one node of the remote cluster. Blocking, and not thread-safe. */
 final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseable {
     private static final int MAX_URIS = 32;
     private static final int MAX_URI_LENGTH = 2048;
@@ -29,7 +29,7 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
         this.channel = connection.openChannel(ChannelListener.NONE);
     }
 
-    /** The addresses of a vhost, which has the same name in both clusters. */
+    /** Parses and validates the URIs. The vhost must have the same name in both clusters. */
     static List<BrokerAddress> parseAddresses(List<String> uris, VhostName vhost) throws LinkException {
         if (uris.isEmpty()
                 || uris.size() > MAX_URIS
@@ -58,14 +58,18 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
         return addresses;
     }
 
-    /** The URIs without user, password and options. */
+    /** Returns the URIs without user, password and options. */
     static List<String> redact(List<String> uris) {
         return uris.stream()
                 .map(uri -> new BrokerAddress(uri, false, null).redactedUri())
                 .toList();
     }
 
-    /** Connects to the first node that lets this one in. @param startIndex where to begin in the list, so that a retry tries another */
+    /**
+     * Connects to the first node that accepts the connection.
+     *
+     * @param startIndex the index of the URI to start with, so that a retry can try another node
+     */
     static RemoteClusterConnection connect(List<String> uris, VhostName vhost, int startIndex, NodeClock clock)
             throws LinkException {
         List<BrokerAddress> addresses = parseAddresses(uris, vhost);

@@ -6,16 +6,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one node has last heard of another cluster. Pure.
+ * The latest status that one node has received from a remote cluster. Deterministic.
  *
- * @param cluster its id; empty if it gives none
- * @param isActive whether the vhost was active there
+ * @param cluster the remote cluster's id; empty if it does not send one
+ * @param isActive whether the vhost was active in the remote cluster
  */
 public record RemoteClusterStatus(String vhost, String cluster, boolean isActive, StandbyView.Follower follower) {
-    /** Three times the longest interval between two reports. */
+    /** A cluster counts as silent after this time, which is three times the longest report interval. */
     private static final long SILENCE_TIMEOUT_MILLIS = 15_000;
 
-    /** The view of a vhost that is not passive, with what all nodes have heard. */
+    /** Adds the remote statuses collected from all nodes to the view of a non-passive vhost. */
     public static StandbyView addToView(StandbyView view, List<RemoteClusterStatus> statuses) {
         Map<String, RemoteClusterStatus> latest = new TreeMap<>();
         statuses.stream()
@@ -24,7 +24,7 @@ public record RemoteClusterStatus(String vhost, String cluster, boolean isActive
                         status.cluster,
                         status,
                         (first, second) -> first.ageMillis() < second.ageMillis() ? first : second));
-        // Any follower's requests count as an unnamed one's.
+        // Polls from any follower also refresh the unnamed entry, so drop it if a named follower explains it.
         RemoteClusterStatus unnamed = latest.get("");
         if (unnamed != null
                 && latest.values().stream()

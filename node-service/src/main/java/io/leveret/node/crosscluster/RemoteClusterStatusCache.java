@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * What this node has last heard of the other clusters of each pair. Nothing is stored. Any thread. Bound: {@link #MAX_CLUSTERS}
- * reports for each vhost.
+ * Holds the latest status received from the remote clusters of each pair, in memory only. Thread-safe. Bound:
+ * {@link #MAX_CLUSTERS} reports per vhost.
  */
 final class RemoteClusterStatusCache {
-    /** Stands for a follower that replicates and sends no reports, which is one of release 1.0.0. */
+    /** Placeholder for a follower of release 1.0.0, which replicates but sends no reports. */
     static final PairRequest.Report UNNAMED_FOLLOWER = new PairRequest.Report(
             "", "", "", "unknown", null, "it runs release 1.0.0, which does not report its state");
 
@@ -24,7 +24,7 @@ final class RemoteClusterStatusCache {
 
     private record TimedReport(PairRequest.Report report, long receivedNanos) {}
 
-    /** By the id of the cluster, the oldest first. */
+    /** Entries by vhost and cluster id, oldest first. */
     private final Map<VhostName, Map<String, TimedReport>> reportsByVhost = new HashMap<>();
 
     synchronized void put(VhostName vhost, PairRequest.Report report, long nowNanos) {

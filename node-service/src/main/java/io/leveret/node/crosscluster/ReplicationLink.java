@@ -16,21 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the rounds of one passive vhost on a thread of its own, and reconnects after a failure. Any thread may call it. */
+/** Runs one passive vhost's replication rounds on a dedicated thread, reconnecting on failure. Thread-safe. */
 final class ReplicationLink {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationLink.class);
 
-    /** The lag is about two rounds, and a round visits every queue. */
+    /** Pause between rounds. The lag is about two rounds, and each round visits every queue. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long PAUSE_NANOS_PER_QUEUE = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long SHORT_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Release 0.3.0 logs a warning for each attempt. */
+    /** Interval between attempts to convert a legacy link. Long, because release 0.3.0 logs a warning for each. */
     private static final long CONVERSION_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A full round brings about 2 MiB from each active node. They are in memory as bytes, and decoded. */
+    /** Memory per round. A full round fetches about 2 MiB from each active node, held encoded and decoded. */
     private static final long ROUND_BYTES = 12 << 20;
 
     private static final long MEMORY_WAIT_REPORT_MILLIS = 5_000;
@@ -43,7 +43,7 @@ final class ReplicationLink {
     private volatile boolean isStopped;
     private @Nullable RemoteClusterConnection remote;
     private @Nullable LinkSession session;
-    /** Of the memory for the next round. */
+    /** The memory reservation for the next round. */
     private @Nullable CompletableFuture<Void> reservation;
 
     private long previouslyCopied;
@@ -61,7 +61,7 @@ final class ReplicationLink {
         thread.execute(this::step);
     }
 
-    /** Does not wait for the round that is under way. */
+    /** Stops the link without waiting for the round in progress. */
     void stop() {
         isStopped = true;
         thread.execute(this::disconnect);
@@ -108,8 +108,7 @@ final class ReplicationLink {
             disconnect();
         }
         LinkSession currentSession = session == null ? connect(current) : session;
-        // A link that keeps up needs little, and a switchover blocks publishers: neither waits for those that copy a
-        // backlog.
+        // Only a backlog needs a reservation. A link that keeps up uses little memory, and a switchover must not wait.
         if (currentSession.replicator().isBehind() && switchover.waitingFor() == null && !tryReserveMemory()) {
             return awaitMemory();
         }
@@ -161,14 +160,14 @@ final class ReplicationLink {
     }
 
     private LinkSession connect(VhostReplicationState current) throws LinkException {
-        // Not always the first, which may accept connections and fail afterwards.
+        // Rotate the first address, because a node may accept connections and then fail.
         remote = RemoteClusterConnection.connect(
                 current.source(), local.name(), failures, local.services().clock());
         session = new LinkSession(local, current, remote, status);
         return session;
     }
 
-    /** A passive cluster that fails during a switchover must not leave the publishers blocked. */
+    /** Times out a switchover, so that a failure of the passive cluster does not leave publishers blocked. */
     private long checkYieldTimeout(VhostReplicationState yieldingState) throws LinkException {
         long now = local.services().clock().nanoTime();
         if (yieldingState.revision() != yieldedRevision) {

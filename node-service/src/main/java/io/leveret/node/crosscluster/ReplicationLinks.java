@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the replication links that fall to this node, and takes the operator's commands. Two nodes may run one link for a
- * moment, which is safe: each ends the sessions of the other. Any thread.
+ * Runs the replication links assigned to this node, and executes operator commands. Two nodes may briefly run the same
+ * link, which is safe because each ends the other's sessions. Thread-safe.
  */
 public final class ReplicationLinks implements MetadataListener, AutoCloseable {
     private final LinkServices services;
@@ -37,7 +37,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         this.services = services;
     }
 
-    /** The node that runs the link of a vhost; null if none is live. It changes only if that node goes, or another comes. */
+    /** The node that runs a vhost's link, or null if none is live. Stable unless it leaves or another joins. */
     public static @Nullable NodeName owner(ClusterImage image, VhostName vhost) {
         return image.nodes().values().stream()
                 .filter(ClusterNode::canHoldQueues)
@@ -48,7 +48,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
                 .orElse(null);
     }
 
-    /** Called when this node serves clients. */
+    /** Called once this node serves clients. */
     public synchronized void start() {
         isServing = true;
         services.store().addListener(this);
@@ -91,7 +91,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         }
     }
 
-    /** The passive vhosts whose links run here. */
+    /** The status of each passive vhost whose link runs on this node. */
     public List<StandbyView> localStatus() {
         return runningLinks.values().stream()
                 .map(ReplicationLink::view)
@@ -99,14 +99,14 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
                 .toList();
     }
 
-    /** Null unless the link of the vhost runs here. */
+    /** The status of the vhost's link, or null if it does not run on this node. */
     @Nullable
     StandbyView localStatus(VhostName vhost) {
         ReplicationLink link = runningLinks.get(vhost);
         return link == null ? null : link.view();
     }
 
-    /** How many messages the links have set aside on this node, by vhost; empty while its disk does not answer. */
+    /** The number of messages that links have set aside on this node, by vhost. Empty while the disk is stalled. */
     public Map<String, Long> localSetAsideCounts() {
         Map<String, Long> counts = new TreeMap<>();
         for (SetAsideQueue queue :
@@ -118,7 +118,7 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         return counts;
     }
 
-    /** What the metadata tells of a vhost, when no node reports its link. */
+    /** Builds a vhost's status from the metadata alone, for use when no node reports its link. */
     public StandbyView storedStatus(VhostName vhost, VhostReplicationState replication) {
         return LinkStatus.NONE
                 .withError("the node that runs the replication link is not responding")
@@ -130,15 +130,15 @@ public final class ReplicationLinks implements MetadataListener, AutoCloseable {
         return new VhostRoleChanger(new LocalVhost(services, vhost)).follow(uris, isForced);
     }
 
-    /** Blocks. */
+    /** Makes the vhost active. Blocks. */
     public void promote(VhostName vhost) throws LinkException {
         new VhostRoleChanger(new LocalVhost(services, vhost)).promote(false);
     }
 
     /**
-     * Begins a switchover, on the {@link #owner}.
+     * Starts a switchover. Must be called on the {@link #owner}.
      *
-     * @param returnUris the URIs of this cluster; empty if the other one has them
+     * @param returnUris this cluster's URIs; empty if the remote cluster already has them
      */
     public void switchOver(VhostName vhost, List<String> returnUris) throws LinkException {
         if (!returnUris.isEmpty()) {

@@ -7,16 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of a vhost's definitions that this node has sent last, so that followers get only the changes. Any thread. Bound:
- * {@link #MAX_SNAPSHOTS} snapshots.
+ * Caches the most recently sent snapshots of a vhost's definitions, so that followers can be sent only a patch.
+ * Thread-safe. Bound: {@link #MAX_SNAPSHOTS} snapshots.
  */
 final class SnapshotCache {
-    /** Enough for three followers. A further one may get a whole snapshot. */
+    /** Enough for three followers. Additional followers may receive full snapshots. */
     private static final int MAX_SNAPSHOTS = 4;
 
     private final VhostName vhost;
 
-    /** The least recently used first. */
+    /** In LRU order. */
     private final Map<Long, DefinitionsSnapshot> byDigest = new LinkedHashMap<>(MAX_SNAPSHOTS, 1, true);
 
     private @Nullable DefinitionsImage lastImage;

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The changes between two snapshots of a vhost's definitions, which are sorted lists. Pure.
+ * The difference between two snapshots of a vhost's definitions, which are sorted lists. Deterministic.
  *
- * @param digest of the later snapshot
+ * @param digest the digest of the later snapshot
  */
 record SnapshotPatch(long digest, List<Step> steps) {
-    /** Keeps so many definitions of the earlier snapshot, drops the next ones, and then adds these encoded ones. */
+    /** An edit that keeps {@code keepCount} definitions, skips {@code dropCount}, and inserts {@code added}. */
     record Step(int keepCount, int dropCount, List<ByteBuffer> added) {}
 
     static SnapshotPatch between(DefinitionsSnapshot earlier, DefinitionsSnapshot later) {
@@ -66,7 +66,7 @@ record SnapshotPatch(long digest, List<Step> steps) {
         return later;
     }
 
-    /** It cuts the bytes, because another release might encode a definition differently. */
+    /** Splits a snapshot into definitions without re-encoding, because encodings may differ between releases. */
     private static List<ByteBuffer> split(DefinitionsSnapshot snapshot) {
         byte[] bytes = snapshot.bytes();
         return new RecordReader(bytes).getList(in -> {
@@ -88,7 +88,7 @@ record SnapshotPatch(long digest, List<Step> steps) {
         });
     }
 
-    /** @throws CodecException when the bytes are no patch */
+    /** @throws CodecException if the bytes are not a valid patch */
     static SnapshotPatch read(RecordReader in) {
         return new SnapshotPatch(
                 in.getFixedLong(),

@@ -8,25 +8,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the active role over without losing a message. Each step follows a round of the link.
+ * Takes over the active role without losing messages. It advances after each round of the link.
  *
  * <pre>
- * asked ──Yield──► draining ──all still, HandOver──► handed over ──all still again──► promoted
- *                     └── too slow: Resume
+ * requested ──Yield──► draining ──all idle, HandOver──► handed over ──all idle again──► promoted
+ *                         └── timeout: Resume
  * </pre>
  *
- * The last step needs no state: the other cluster has recorded its successor, so any node that runs the link finishes it. One
- * thread, but any may ask for a switchover and its state.
+ * The last step needs no local state: the remote cluster has recorded its successor, so any node that runs the link can
+ * complete it. Not thread-safe, except for requesting a switchover and reading its state.
  */
 final class Switchover {
     private static final long DRAIN_TIMEOUT_SECONDS = 20;
 
-    /** After this time the active cluster takes its clients' messages again, even if it has heard nothing. */
+    /** After this time, the active cluster unblocks its publishers even if the switchover was never cancelled. */
     static final long YIELD_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2 * DRAIN_TIMEOUT_SECONDS);
 
     private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
 
-    /** Publishers would be blocked for longer than this. */
+    /** Maximum lag at which a switchover starts, because publishers are blocked until the copy has caught up. */
     private static final long MAX_LAG_MILLIS = 5_000;
 
     private final LocalVhost local;
@@ -51,7 +51,7 @@ final class Switchover {
         }
     }
 
-    /** Null when none is under way. */
+    /** Describes the step that the switchover is waiting for, or null if none is in progress. */
     @Nullable
     String waitingFor() {
         return waitingFor;
@@ -104,7 +104,7 @@ final class Switchover {
     }
 
     private void drain(LinkSession session) throws LinkException {
-        // A publish may be between two nodes during one round.
+        // Require two idle rounds, because a publish may be in flight between two nodes during one.
         idleRounds = checkIdle(session, QueueMode.PAUSED, session.error()) ? idleRounds + 1 : 0;
         if (session.remoteSite().revision() != yieldRevision) {
             fail("the active cluster cancelled it");
@@ -129,7 +129,7 @@ final class Switchover {
         return linkError == null && busyQueues.isEmpty() && session.replicator().hasSyncedDefinitions();
     }
 
-    /** The link is down. It may come back in time, and it finishes the switchover if the other cluster has handed over. */
+    /** Called when the link fails. If it recovers in time, the switchover continues. */
     void onLinkFailure(String reason) {
         if (requestedUris != null && isPastDeadline()) {
             fail(reason);

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The two clusters during one step of a {@link CopyVerifier}. One thread; the methods block. */
+/** Gives a {@link CopyVerifier} access to both clusters for one step. Blocking, and not thread-safe. */
 final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable {
     private final LocalVhost local;
     private final ReplicationLinks links;
@@ -44,7 +44,7 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
                 return new VerificationContext(local, links, pause, remote);
             } catch (LinkException e) {
                 remote.close();
-                // One node may be cut off from its cluster, or may have left it.
+                // Try the next node: this one may be partitioned from its cluster, or may have left it.
                 if (startIndex + 1 >= localState.source().size()) {
                     throw e;
                 }
@@ -52,7 +52,7 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
         }
     }
 
-    /** The node that runs the link has applied all definitions that the link has copied. */
+    /** Inspects the local image, which is current enough because this node runs the link and applied its changes. */
     private QueueInspector localInspector() {
         return new QueueInspector(local.services(), local.services().store().cluster(), local.name());
     }

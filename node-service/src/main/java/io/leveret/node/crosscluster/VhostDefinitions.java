@@ -51,12 +51,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definitions of one vhost that follow to a passive cluster, and the changes that make another image equal to them.
- * Exclusive queues and the parts of a {@link LegacyReplicationLink} stay where they are. Definitions are compared by their encoding,
- * because arguments may have arrays. Pure.
+ * The definitions of one vhost that are replicated to a passive cluster, and the changes that bring another image in
+ * line with them. Exclusive queues and the objects of a {@link LegacyReplicationLink} are not replicated. Definitions
+ * are compared in encoded form, because arguments may contain arrays. Deterministic.
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
-    /** Release 1.0.0 cannot read a grant. So in a snapshot it is inside a global parameter, which no follower copies. */
+    /** Name of the never-copied global parameter that wraps a grant, because release 1.0.0 cannot read grants. */
     private static final String GRANT_WRAPPER_NAME = "with-grant";
 
     /** @param remove null if the definition can only be replaced */
@@ -66,7 +66,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         }
     }
 
-    /** It has all users, so that the passive side can tell a deleted user from one who has lost a permission. */
+    /** Includes all users, so that the passive side can distinguish a deleted user from a revoked permission. */
     DefinitionsSnapshot snapshot() {
         List<DefinitionChange> changes = new ArrayList<>();
         image.users().keySet().forEach(user -> changes.addAll(userChanges(user, DefinitionsImage.EMPTY)));
@@ -90,7 +90,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 : change;
     }
 
-    /** The parameter of an external author, with an author who has no rights. Null for any other change. */
+    /** Replaces a parameter's external author with one without permissions. Returns null for other changes. */
     static @Nullable PutParameter withoutGrant(DefinitionChange change) {
         if (change instanceof PutParameter put) {
             Creator creator = put.parameter().creator();
@@ -123,7 +123,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Those who have permissions in the vhost. */
+    /** The users who have permissions in the vhost. */
     Set<UserName> users() {
         Set<UserName> users = new TreeSet<>();
         image.permissions(vhost).forEach(permission -> users.add(permission.user()));
@@ -131,7 +131,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return users;
     }
 
-    /** What gives the user the same password, tags and limits in the other image. */
+    /** Returns the changes that give the user the same password, tags and limits in the other image. */
     List<DefinitionChange> userChanges(UserName name, DefinitionsImage target) {
         List<DefinitionChange> changes = new ArrayList<>();
         UserDefinition user = image.user(name);
@@ -149,7 +149,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return changes;
     }
 
-    /** What the other image has too much. @param users whose permissions count */
+    /** Returns the changes that remove the other image's surplus definitions, and permissions of the given users. */
     List<DefinitionChange> removals(DefinitionsImage target, Set<UserName> users) {
         List<Entry> desired = entries(users::contains);
         Set<ByteBuffer> puts = encode(desired.stream().map(Entry::put));
@@ -166,7 +166,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return removals;
     }
 
-    /** What the other image lacks once the {@link #removals} are made. */
+    /** Returns the changes that add what the other image lacks once the {@link #removals} are applied. */
     List<DefinitionChange> additions(DefinitionsImage target, Set<UserName> users) {
         Set<ByteBuffer> existing = encode(new VhostDefinitions(target, vhost)
                 .entries(users::contains).stream().map(Entry::put));
@@ -176,7 +176,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .toList();
     }
 
-    /** What deletes all queues. A delay queue goes with its exchange. */
+    /** Returns the changes that delete all queues. A delay queue is deleted through its exchange. */
     List<DefinitionChange> queueDeletions() {
         return Stream.<DefinitionChange>concat(
                         image.exchanges(vhost).values().stream()
@@ -186,7 +186,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 .toList();
     }
 
-    /** In the order of their creation. Parameters come last, because a limit may be below the number of queues. */
+    /** Lists the definitions in creation order. Parameters come last, as a limit may be below the queue count. */
     private List<Entry> entries(Predicate<UserName> users) {
         List<Entry> entries = new ArrayList<>();
         VhostDefinition definition = image.vhost(vhost);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a vhost passive or active on an operator's command. Any thread; the methods block. */
+/** Makes a vhost passive or active on an operator's command. Blocking, and thread-safe. */
 final class VhostRoleChanger {
     private static final Logger LOG = LoggerFactory.getLogger(VhostRoleChanger.class);
 
@@ -20,8 +20,10 @@ final class VhostRoleChanger {
     }
 
     /**
-     * @param isForced replaces queues and messages that the other cluster does not have; the messages are set aside
-     * @return why the other cluster cannot be reached yet; null if it has answered
+     * Makes the vhost a passive copy of the cluster at the given URIs.
+     *
+     * @param isForced whether to replace queues and messages that the remote cluster lacks; the messages are set aside
+     * @return the reason why the remote cluster is not reachable yet, or null if it responded
      */
     @Nullable
     String follow(List<String> uris, boolean isForced) throws LinkException {
@@ -57,7 +59,7 @@ final class VhostRoleChanger {
         }
     }
 
-    /** Replaces the link of release 0.3.0, once the other cluster can answer. */
+    /** Replaces the link of release 0.3.0, once the remote cluster supports the new protocol. */
     void convertLegacyLink(LegacyReplicationLink legacyLink) throws LinkException {
         try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
                 legacyLink.source(), local.name(), 0, local.services().clock())) {
@@ -86,7 +88,7 @@ final class VhostRoleChanger {
         return site;
     }
 
-    /** Guards against a command that is run on the wrong cluster. */
+    /** Guards against running the command on the wrong cluster. */
     private void refuseIfInUse(Set<String> queues, RemoteClusterConnection remote) throws LinkException {
         DefinitionsSnapshot snapshot =
                 remote.send(new LinkRequest.Poll(0, false, List.of())).definitions();
@@ -122,7 +124,7 @@ final class VhostRoleChanger {
     }
 
     /**
-     * It also ends the switchover of a yielding vhost.
+     * Makes the vhost active. This also cancels the switchover of a yielding vhost.
      *
      * @param isSwitchover whether this is the last step of a switchover, rather than an operator's command
      */

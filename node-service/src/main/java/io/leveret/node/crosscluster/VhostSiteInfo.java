@@ -9,12 +9,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster tells the other one of its vhost. Pure.
+ * The state of a vhost, as one cluster reports it to the other. Deterministic.
  *
- * @param storeId the data directory of the answering node, by which a cluster recognises itself
- * @param metadataIndex of its metadata
- * @param activeEpochBase of a passive vhost: the epoch base of the cluster that it replicates from
- * @param history null if the answering node runs release 1.0.0
+ * @param storeId the store id of the responding node, which lets a cluster detect that it has connected to itself
+ * @param metadataIndex the responding cluster's metadata index
+ * @param activeEpochBase for a passive vhost, the epoch base of the cluster that it replicates from
+ * @param history null if the responding node runs release 1.0.0
  */
 record VhostSiteInfo(
         UUID storeId,
@@ -46,7 +46,7 @@ record VhostSiteInfo(
         return history == null ? ReplicationLineage.NONE : history;
     }
 
-    /** The last mark that this site has of a follower; 0 for none. */
+    /** The last mark that this site holds for a follower, or 0 if none. */
     long markOf(String follower) {
         return lineageOrNone().markOf(follower);
     }
@@ -55,7 +55,7 @@ record VhostSiteInfo(
         return cluster.nodes().values().stream().anyMatch(node -> node.storeId().equals(storeId));
     }
 
-    /** Whether this site has become passive in a switchover to that one, which must now finish it. */
+    /** Whether this site has become passive in a switchover to the given vhost, which must now complete it. */
     boolean hasHandedOverTo(VhostReplicationState passiveState) {
         return role == VhostReplicationState.Role.PASSIVE
                 && pair.isSame(passiveState.pair())
@@ -64,9 +64,9 @@ record VhostSiteInfo(
     }
 
     /**
-     * Whether this site has gone back to an earlier state since the passive one saw it, so that it uses ids again. Without the
-     * feature flag there are no marks, and the revision alone tells, unless another follower raises it. A later term may be that of
-     * a third cluster, which has no mark.
+     * Whether this site has been rolled back since the passive vhost last saw it, and may therefore reuse ids. Without
+     * the feature flag there are no marks, and only the revision reveals a rollback, unless another follower has raised
+     * it. Marks are only compared within a term, because a later term may belong to a third cluster, which has no mark.
      */
     boolean isRolledBack(VhostReplicationState passiveState) {
         VhostReplicationState.ReplicationProgress lastSeen = passiveState.progress();
@@ -79,7 +79,7 @@ record VhostSiteInfo(
                         && (metadataIndex < lastSeen.activeIndex() || revision < lastSeen.activeRevision()));
     }
 
-    /** Whether that vhost has gone back since this site copied from it, and may have used ids again. */
+    /** Whether the given vhost has been rolled back since this site copied from it, and may have reused ids. */
     boolean isAheadOf(VhostReplicationState formerActive) {
         return formerActive.role() != VhostReplicationState.Role.PASSIVE
                 && !formerActive.history().includes(lineageOrNone());
@@ -89,7 +89,7 @@ record VhostSiteInfo(
         return new VhostReplicationState.ReplicationProgress(millis, epochBase, metadataIndex, revision);
     }
 
-    /** Why that vhost must not replicate from this site; null if it may. */
+    /** The reason why the given vhost must not replicate from this site, or null if it may. */
     @Nullable
     String incompatibilityReason(VhostReplicationState passiveState) {
         String recoveryHint =

@@ -8,12 +8,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that were appended and are not written yet. The buffer decides the layout of the log, so it also assigns the
- * positions.
+ * Buffers records that have been appended but not yet written. It determines the layout of the log, so it also assigns
+ * the positions.
  *
- * <p>All event loops share this buffer. Positions must be in one order for all streams, so a lock protects the copy of
- * each record, which takes some 100 ns. The writing thread computes the CRC later. The buffer never refuses a record:
- * above {@code bufferBytesMax} the journal reports congestion, and the owners of the streams stop their publishers.
+ * <p>All event loops share this buffer. Positions must be totally ordered across streams, so each record is copied
+ * under a lock, which takes about 100 ns. The writer thread computes the CRC later. The buffer never rejects a record:
+ * above its size limit the journal reports congestion, and the stream owners stop their publishers.
  */
 final class AppendBuffer {
     static final int FILE_HEADER_BYTES = 64;
@@ -24,11 +24,11 @@ final class AppendBuffer {
     private final int maxPooledChunks;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Chunk> pool = new ArrayDeque<>();
-    /** The number of chunks that are or were in the pool. */
+    /** The number of pooled chunks allocated so far. */
     private int pooledCount;
 
     private final ArrayDeque<Chunk> fullChunks = new ArrayDeque<>();
-    /** Chunks that the writing thread has taken and that cannot be read from a file yet. */
+    /** Chunks taken by the writer thread that cannot be read from a file yet. */
     private final ArrayDeque<Chunk> takenChunks = new ArrayDeque<>();
 
     private @Nullable Chunk current;
@@ -41,12 +41,12 @@ final class AppendBuffer {
     AppendBuffer(JournalSettings settings) {
         fileBytes = settings.logFileBytes();
         chunkBytes = Math.min(CHUNK_BYTES, fileBytes / 4);
-        // The pool never shrinks, so it holds only the group that is being written and the next one.
+        // The pool never shrinks, so size it for only the group being written and the next one.
         long poolBytes = Math.min(settings.maxBufferBytes(), 2L * settings.maxGroupBytes());
         maxPooledChunks = Math.max(4, (int) (poolBytes / chunkBytes));
     }
 
-    /** Begins a new file. Called before the first append. */
+    /** Starts a new file. Called before the first append. */
     void start(long sequence, long previousFileEnd) {
         end = Positions.inLog(sequence, FILE_HEADER_BYTES);
         previousEnd = previousFileEnd;
@@ -79,7 +79,7 @@ final class AppendBuffer {
             chunk.usedBytes = offsetInChunk + size;
             end = chunk.end();
             recordCount++;
-            // The field changes only while the lock is held.
+            // Not atomic, but only modified under the lock.
             pendingBytes = pendingBytes + size;
             return chunk.position + offsetInChunk;
         } finally {
@@ -94,7 +94,7 @@ final class AppendBuffer {
         int requiredBytes = RecordFraming.MARK_BYTES + size;
         int offset = Positions.offset(end);
         long previousFileEnd = previousEnd;
-        // A record that is larger than a log file gets a longer file of its own.
+        // A record larger than a log file gets an oversized file to itself.
         if (offset + requiredBytes > fileBytes && offset > FILE_HEADER_BYTES) {
             previousFileEnd = end;
             end = Positions.inLog(Positions.fileNumber(end) + 1, FILE_HEADER_BYTES);
@@ -108,7 +108,7 @@ final class AppendBuffer {
         return chunk;
     }
 
-    /** A journal that falls behind uses the heap. Sockets need the memory outside of it, too. */
+    /** Returns a pooled chunk, or a heap chunk if the pool is exhausted, to leave direct memory for the sockets. */
     private Chunk pooledChunk() {
         Chunk chunk = pool.poll();
         if (chunk != null) {
@@ -121,7 +121,7 @@ final class AppendBuffer {
         return Chunk.pooled(chunkBytes);
     }
 
-    /** Adds a mark without records. Recovery uses the mark to tell durable records from a torn tail. */
+    /** Appends a mark without records. Recovery uses it to distinguish durable records from a torn tail. */
     void appendMark() {
         lock.lock();
         try {
@@ -131,7 +131,7 @@ final class AppendBuffer {
         }
     }
 
-    /** Takes the next chunks to write, including one that is not full. Takes at least one chunk if there is any. */
+    /** Takes the next chunks to write, including a partly filled one. Returns at least one chunk if any is pending. */
     List<Chunk> takeGroup(int maxBytes) {
         lock.lock();
         try {
@@ -153,7 +153,7 @@ final class AppendBuffer {
         }
     }
 
-    /** The files contain all chunks that were taken. */
+    /** Called when all taken chunks have been written to their files. */
     void onGroupWritten() {
         lock.lock();
         try {
@@ -172,7 +172,7 @@ final class AppendBuffer {
         }
     }
 
-    /** A copy of a record, with its header; null when the record is already in a file. */
+    /** Returns a copy of a buffered record, including its header, or null if it has already been written. */
     @Nullable
     ByteBuffer copyIfBuffered(long position) {
         if (position < writtenPosition) {
@@ -212,7 +212,7 @@ final class AppendBuffer {
         return current != null && current.covers(position) ? current : null;
     }
 
-    /** The position of the next record, or a position before it. */
+    /** Returns a lower bound for the position of the next record. */
     long end() {
         lock.lock();
         try {
@@ -222,12 +222,11 @@ final class AppendBuffer {
         }
     }
 
-    /** Payload and header bytes that wait to be written, including those of the group that is being written. */
+    /** Returns the payload and header bytes not yet written, including the group currently being written. */
     long pendingBytes() {
         return pendingBytes;
     }
 
-    /** Whether at least one full chunk waits. */
     boolean hasFullChunk() {
         return pendingBytes >= chunkBytes;
     }

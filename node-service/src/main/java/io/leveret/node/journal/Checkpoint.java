@@ -3,13 +3,13 @@ package io.leveret.node.journal;
 import java.nio.ByteBuffer;
 
 /**
- * A checkpoint of a stream in the manifest: a record with these numbers, directly behind the records with the state.
+ * The manifest entry of a stream's checkpoint. It is stored directly after the records that contain the state.
  *
- * @param coveredEnd the checkpoint covers the records of the stream below this position
- * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream of this number
- * @param stateOffset the offset at which the records with the state begin
- * @param fileBytes the length of these records
- * @param stateBytes the length of the state in them
+ * @param coveredEnd the checkpoint covers the stream's records below this position
+ * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream with the same number
+ * @param stateOffset the offset of the first state record
+ * @param fileBytes the total size of the state records in the file
+ * @param stateBytes the size of the state that they contain
  */
 record Checkpoint(long coveredEnd, long minStamp, long stateOffset, long fileBytes, long stateBytes) {
     void write(FileAppender target, long stream) {
@@ -18,7 +18,7 @@ record Checkpoint(long coveredEnd, long minStamp, long stateOffset, long fileByt
         target.add(stream, RecordFraming.CHECKPOINT, 0, payload.flip());
     }
 
-    /** Reads the payload of a record. @param offset where the record begins */
+    /** Parses the payload of the checkpoint record that starts at {@code offset}. */
     static Checkpoint read(ByteBuffer payload, long offset) {
         long coveredEnd = payload.getLong();
         long minStamp = payload.getLong();
@@ -26,7 +26,7 @@ record Checkpoint(long coveredEnd, long minStamp, long stateOffset, long fileByt
         return new Checkpoint(coveredEnd, minStamp, offset - fileBytes, fileBytes, payload.getLong());
     }
 
-    /** The same checkpoint without its state, which is damaged. A restart notices that it is missing. */
+    /** Returns this checkpoint without its state, which is corrupt. Recovery then detects the state as missing. */
     Checkpoint withoutState(long offset) {
         return new Checkpoint(coveredEnd, minStamp, offset, 0, Math.max(1, stateBytes));
     }

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes checkpoints to the manifest, the state in records of at most {@link #CHUNK_BYTES}. So neither this nor a
- * recovery needs memory for a whole checkpoint, and nothing limits its length. Owned by the background thread.
+ * Writes checkpoints to the manifest, splitting the state into records of at most {@link #CHUNK_BYTES}. Neither writing
+ * nor recovery needs a whole checkpoint in memory, so its size is unlimited. Owned by the background thread.
  */
 final class CheckpointAppender {
-    /** Two records of this payload fit into a {@link FileWindow}. */
+    /** Sized so that two records fit into a {@link FileWindow}. */
     static final int CHUNK_BYTES = FileWindow.BYTES / 2 - RecordFraming.aligned(RecordFraming.HEADER_BYTES);
 
-    /** Carries a failure of the disk through the writer of the state. */
+    /** Unchecked wrapper that propagates a disk failure through the {@link CheckpointWriter}. */
     private static final class UncheckedDiskException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ final class CheckpointAppender {
 
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
-    /** Adds a checkpoint and returns where it is. After an exception no part of it was added. */
+    /** Appends a checkpoint and returns its manifest entry. On failure, the partial checkpoint is rolled back. */
     Checkpoint write(FileAppender target, long stream, long coveredEnd, long minStamp, CheckpointWriter state)
             throws IOException, FsyncFailedException {
         long start = target.end();

@@ -2,11 +2,14 @@ package io.leveret.node.journal;
 
 import java.nio.ByteBuffer;
 
-/** Reads the bytes that a {@link CheckpointWriter} wrote, in pieces of a bounded size, which may be other ones. */
+/**
+ * Reads the bytes written by a {@link CheckpointWriter}, in bounded chunks whose boundaries may differ from the
+ * writer's.
+ */
 public interface CheckpointReader {
-    /** The number of bytes that were not read yet. */
+    /** Returns the number of unread bytes. */
     long remaining();
 
-    /** The next piece, which is not empty. It is valid until the next call. Call this only while bytes remain. */
+    /** Returns the next non-empty chunk, which is valid until the next call. Call only while bytes remain. */
     ByteBuffer next();
 }

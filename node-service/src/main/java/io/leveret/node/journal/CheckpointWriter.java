@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Writes the state of a stream at one moment. The journal calls it on its background thread, while the owner of the
- * stream goes on. So it must not read what the owner changes.
+ * Writes a point-in-time snapshot of a stream's state. The journal calls it on its background thread while the stream's
+ * owner keeps running, so it must not read state that the owner modifies.
  */
 @FunctionalInterface
 public interface CheckpointWriter {
     /**
-     * Writes the state piece by piece. The journal calls this again when the disk was full.
+     * Writes the state in chunks. The journal calls this again after a disk-full error.
      *
-     * @param sink takes the remaining bytes of each piece before it returns
+     * @param sink consumes the remaining bytes of each chunk before it returns
      */
     void write(Consumer<ByteBuffer> sink);
 }

@@ -3,8 +3,8 @@ package io.leveret.node.journal;
 import java.nio.ByteBuffer;
 
 /**
- * A contiguous piece of one log file in memory: a mark, then records. Appends fill it under the lock of the append
- * buffer. The writing thread seals and writes it. Then it is reused.
+ * An in-memory buffer for a contiguous range of one log file: a mark followed by records. Appends fill it under the
+ * append buffer's lock. The writer thread seals and writes it, after which it is reused.
  */
 final class Chunk {
     final ByteBuffer bytes;
@@ -14,7 +14,7 @@ final class Chunk {
     long previousEnd;
 
     boolean isSealed;
-    /** The number of bytes used, and the maximum before the file is full. */
+    /** The number of bytes used. */
     int usedBytes;
 
     int maxUsedBytes;
@@ -23,12 +23,12 @@ final class Chunk {
         this.bytes = bytes;
     }
 
-    /** A chunk that is reused. */
+    /** Allocates a reusable chunk in direct memory. */
     static Chunk pooled(int capacity) {
         return new Chunk(ByteBuffer.allocateDirect(capacity));
     }
 
-    /** A chunk that is used once. It is on the heap, like the messages. */
+    /** Allocates a single-use chunk on the heap. */
     static Chunk unpooled(int capacity) {
         return new Chunk(ByteBuffer.allocate(capacity));
     }

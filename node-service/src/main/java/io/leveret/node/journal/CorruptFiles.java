@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files with unreadable parts. The journal does not need them any more, but does not reuse or delete them at once:
- * somebody may want to look for more in them. Bound: {@link #MAX_RETAINED_FILES} files, without the oldest.
+ * Retains corrupt journal files for inspection instead of reusing or deleting them. Bound: {@link #MAX_RETAINED_FILES}
+ * files; the oldest are deleted.
  */
 final class CorruptFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptFiles.class);
@@ -16,7 +16,7 @@ final class CorruptFiles {
 
     private CorruptFiles() {}
 
-    /** Renames a file that the journal has released, so that no later start reads it. */
+    /** Renames a reclaimed file so that recovery ignores it. */
     static void quarantine(FileStorage storage, LogFile file) throws IOException {
         file.renameTo(PREFIX + file.name());
         LOG.warn("keeping the corrupt journal file {} for inspection; the node no longer needs it", file.name());

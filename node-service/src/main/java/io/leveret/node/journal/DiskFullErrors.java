@@ -3,13 +3,13 @@ package io.leveret.node.journal;
 import java.io.IOException;
 import java.util.Locale;
 
-/** Recognises failures for lack of disk space. They are temporary, unlike all other failures of a disk. */
+/** Recognises out-of-space errors. Unlike all other disk failures, they are treated as temporary. */
 final class DiskFullErrors {
     private DiskFullErrors() {}
 
     /**
-     * The JDK has no exception type for a full disk, only the text of the operating system. bin/run-node sets the
-     * locale to English.
+     * Matches the operating system's message, because the JDK has no exception type for a full disk. bin/run-node sets
+     * the locale to English.
      */
     static boolean isDiskFull(IOException e) {
         String message = e.getMessage();

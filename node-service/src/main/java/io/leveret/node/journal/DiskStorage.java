@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files on a disk. A limited number of them is open at a time: the storage closes the least recently used file that is
- * neither in use nor has unforced writes, and opens it again when needed. A file with unforced writes stays open,
- * because the kernel reports a failed write-back only to open files.
+ * File storage on disk, with a limit on open files. It closes the least recently used file that is neither in use nor
+ * dirty, and reopens it on demand. A dirty file stays open, because the kernel reports a failed write-back only to open
+ * files.
  */
 final class DiskStorage implements FileStorage {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStorage.class);
@@ -78,7 +78,6 @@ final class DiskStorage implements FileStorage {
         }
     }
 
-    /** The number of open files. */
     int openFileCount() {
         lock.lock();
         try {
@@ -88,7 +87,7 @@ final class DiskStorage implements FileStorage {
         }
     }
 
-    /** Called while the lock is held. */
+    /** The caller must hold the lock. */
     private void closeLeastRecentlyUsed() {
         Iterator<DiskFile> candidates = openFiles.iterator();
         while (openFiles.size() > maxOpenFiles && candidates.hasNext()) {
@@ -239,7 +238,7 @@ final class DiskStorage implements FileStorage {
             }
         }
 
-        /** Called while the lock is held. */
+        /** The caller must hold the lock. */
         private void closeChannel() {
             openFiles.remove(this);
             closeQuietly();

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Appends records to a segment, an index or the manifest, in writes of one megabyte. A failed write loses nothing in
- * memory, and the next flush tries it again. Used by the background thread.
+ * Appends records to a segment, an index or the manifest, in writes of one megabyte. After a failed write the data
+ * stays buffered, and the next flush retries it. Used by the background thread.
  */
 final class FileAppender {
     private static final int FLUSH_BYTES = 1 << 20;
     /**
-     * So much is written between two fsyncs at most. One fsync of a long checkpoint would hold up those of the log, and
-     * could exceed the deadline after which a disk counts as hanging.
+     * Maximum bytes written between fsyncs. A single fsync of a large checkpoint would delay the log's fsyncs, and
+     * could exceed the disk stall deadline.
      */
     private static final int FORCE_BYTES = 16 << 20;
 
@@ -52,13 +52,13 @@ final class FileAppender {
         return position;
     }
 
-    /** Leaves a hole up to an offset. */
+    /** Skips to the given offset, leaving a hole in the file. */
     void skipTo(long offset) throws IOException {
         flush();
         writtenOffset = offset;
     }
 
-    /** Forgets everything from an offset on. */
+    /** Discards everything from the given offset onwards. */
     void rewindTo(long offset) {
         buffer.position((int) Math.max(0, offset - writtenOffset));
         writtenOffset = Math.min(writtenOffset, offset);
@@ -72,7 +72,7 @@ final class FileAppender {
         }
     }
 
-    /** Writes what waits if it is a megabyte or more. */
+    /** Flushes if at least a megabyte is buffered, and fsyncs if too much is unsynced. */
     void flushIfDue() throws IOException, FsyncFailedException {
         if (buffer.position() >= FLUSH_BYTES) {
             flush();

@@ -21,15 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal in a folder of its own.
+ * A journal that is stored in a dedicated directory.
  *
- * <p>Threads: the <b>writer</b> writes and fsyncs groups ({@link WriteAheadLog}), the <b>reader</b> answers reads
- * ({@link JournalReader}), the <b>background</b> releases files ({@link JournalCompaction}). Each thread runs a loop of steps
- * and sleeps until it is woken. Tests call the steps one by one.
+ * <p>Threads: the <b>writer</b> writes and fsyncs groups ({@link WriteAheadLog}), the <b>reader</b> serves reads
+ * ({@link JournalReader}), and the <b>background</b> thread reclaims files ({@link JournalCompaction}). Each runs a
+ * loop of steps, and sleeps until it is woken. Tests call the steps directly.
  *
  * <p>States: new → {@link #recover} → open → closed. A failed fsync is fatal, and so is a failed write, unless the disk
- * is full. When the disk is full the journal is congested and tries the same group again. It has confirmed no record of
- * that group.
+ * is full. In that case the journal reports congestion and retries the same group, none of whose records has been
+ * confirmed.
  */
 public final class FileJournal implements Journal {
     private static final Logger LOG = LoggerFactory.getLogger(FileJournal.class);
@@ -46,7 +46,7 @@ public final class FileJournal implements Journal {
     private final WriteAheadLog log;
     private final JournalCompaction compaction;
     private final JournalReader reader;
-    /** Null when no other process may take the folder over. */
+    /** Null if no other process can take over the directory. */
     private final @Nullable WriteLease lease;
 
     private final List<LongConsumer> durableListeners = new CopyOnWriteArrayList<>();
@@ -58,17 +58,17 @@ public final class FileJournal implements Journal {
     private boolean isThreaded;
     private boolean isOpen;
     private volatile boolean isCommitRequested;
-    /** The writing thread has nothing to do and sleeps until it is woken. */
+    /** Whether the writer thread is idle and sleeps until it is woken. */
     private volatile boolean isAsleep;
 
-    /** The writing thread takes its next step by itself, so a commit need not wake it. */
+    /** Whether the writer thread will run another step anyway, so that a commit need not wake it. */
     private volatile boolean isWriting;
 
     private final AtomicBoolean isCongested = new AtomicBoolean();
     private volatile boolean isDiskFull;
     private volatile boolean isCompactionOutOfSpace;
     private volatile boolean isFailed;
-    /** The writing thread writes everything below this position without delay. */
+    /** The writer thread writes everything below this position without delay. */
     private long commitTarget;
 
     private boolean hasWaited;
@@ -94,13 +94,13 @@ public final class FileJournal implements Journal {
         reader = new JournalReader(buffer, compaction::find, clock);
     }
 
-    /** Opens the journal of a folder and creates the folder if necessary. Call {@link #recover} next. */
+    /** Opens the journal in a directory, creating the directory if necessary. Call {@link #recover} next. */
     public static FileJournal open(Path directory, JournalSettings settings, NodeClock clock, FaultHandler faultHandler)
             throws IOException {
         return open(new DiskStorage(directory, MAX_OPEN_FILES), settings, clock, faultHandler);
     }
 
-    /** Opens a journal as above. @param stallDetector hears of each operation on the disk */
+    /** Opens a journal whose disk operations are all timed by the given stall detector. */
     public static FileJournal open(
             Path directory,
             JournalSettings settings,
@@ -116,8 +116,9 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Opens the journal of a folder that another process takes over when the lease ends. {@link JournalHandover} has
-     * filled the folder, or it is empty. The writing thread renews the lease as soon as the journal has recovered.
+     * Opens a journal in a directory that another process takes over when the lease expires. The directory must be
+     * empty or populated by {@link JournalHandover}. The writer thread starts renewing the lease as soon as recovery
+     * completes.
      */
     public static FileJournal openLeased(
             Path directory,
@@ -134,7 +135,7 @@ public final class FileJournal implements Journal {
         return journal;
     }
 
-    /** A journal on these files, with threads of its own. */
+    /** Opens a journal on the given storage, running its own threads. */
     static FileJournal open(FileStorage storage, JournalSettings settings, NodeClock clock, FaultHandler faultHandler) {
         FileJournal journal = new FileJournal(storage, settings, clock, faultHandler);
         journal.isThreaded = true;
@@ -161,7 +162,7 @@ public final class FileJournal implements Journal {
         return report;
     }
 
-    // ---- the writing thread
+    // ---- writer thread
 
     /** Writes one group if one is due. Returns how long to wait before the next step, in nanoseconds. */
     long writeStep() {
@@ -190,7 +191,7 @@ public final class FileJournal implements Journal {
         hasWaited = false;
         log.markEnd();
         isAsleep = true;
-        // An append between the two lines either sees that the writer sleeps, or this line sees the append.
+        // Recheck after setting the flag: a concurrent append either sees the flag or is seen here.
         return hasWork() ? 0 : Worker.UNTIL_WOKEN;
     }
 
@@ -218,14 +219,15 @@ public final class FileJournal implements Journal {
             listener.accept(durable);
         }
         updateCongestion();
-        // The next file has taken a spare one, and the oldest may be due for release.
+        // After a file switch, the spare must be replaced and the oldest file may need reclaiming.
         wakeUpIf(backgroundThread, Positions.fileNumber(durable) != previousFile);
         return lingerNanos(counters.now() - startNanos);
     }
 
     /**
-     * Records that came during an fsync show that clients do not all wait for it. The next group then gathers for as long as
-     * the last one took, which saves fsyncs. A lone publisher that waits for each confirm is not delayed.
+     * Returns how long to wait for more records. If a commit arrived during the fsync, publishers are not all waiting
+     * for it, so the next group lingers for as long as the last one took, which saves fsyncs. A single publisher that
+     * waits for each confirm is not delayed.
      */
     private long lingerNanos(long groupNanos) {
         return isCommitRequested && !buffer.hasFullChunk() ? Math.min(groupNanos, MAX_LINGER_NANOS) : 0;
@@ -237,7 +239,7 @@ public final class FileJournal implements Journal {
         if (isCongestedNow) {
             isCongested.set(true);
         } else if (isCongested.getAndSet(false)) {
-            // The flag changes in one atomic step, so a caller that saw congestion also hears of its end.
+            // The flag is cleared atomically, so a caller that saw congestion is always notified when it ends.
             congestionClearedListeners.forEach(Runnable::run);
         }
     }
@@ -264,7 +266,7 @@ public final class FileJournal implements Journal {
         return Worker.UNTIL_WOKEN;
     }
 
-    // ---- the other threads
+    // ---- reader and background threads
 
     long readStep() {
         return reader.step() ? 0 : Worker.UNTIL_WOKEN;
@@ -326,7 +328,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    // ---- the port
+    // ---- Journal interface
 
     @Override
     public void setReclaimHandler(ReclaimHandler owner) {
@@ -350,7 +352,7 @@ public final class FileJournal implements Journal {
     }
 
     private void onAppended() {
-        // The flag is set before the ring, because only the writer's next step clears it.
+        // Set the flag before waking the writer, because only the writer's next step clears it.
         if (!isCongested.get() && buffer.pendingBytes() > settings.maxBufferBytes()) {
             isCongested.set(true);
         }
@@ -452,7 +454,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** The last mark tells the next recovery that everything before it was durable. */
+    /** Writes all buffered records and a final mark, which shows the next recovery that they were durable. */
     private void flushRemaining() {
         try {
             boolean hasMore = true;

@@ -4,18 +4,18 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The files of a journal in one folder, on a disk or simulated in tests. Creations, renames and deletions are durable
- * after {@link #syncDirectory}, bytes after {@link LogFile#force}.
+ * The files in a journal's directory, on disk or simulated in tests. Creations, renames and deletions are durable after
+ * {@link #syncDirectory}, and file contents after {@link LogFile#force}.
  */
 interface FileStorage extends AutoCloseable {
-    /** The file of this name. Creates an empty one if there is none. */
+    /** Opens a file, creating it if it does not exist. */
     LogFile open(String name) throws IOException;
 
     List<String> list() throws IOException;
 
     /**
-     * @throws FsyncFailedException for any cause, even a full disk, because it is then unknown which names are on the
-     *     disk
+     * @throws FsyncFailedException on any failure, even a full disk, because it is then unknown which entries are
+     *     durable
      */
     void syncDirectory() throws FsyncFailedException;
 

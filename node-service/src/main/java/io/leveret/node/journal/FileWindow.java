@@ -8,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A window over a file: it buffers a part of the file and moves along as records are read. Not thread-safe.
+ * A sliding read buffer over a journal file, which parses and validates records. Not thread-safe.
  *
- * <p>A file is named with its base, the position of offset 0: the CRC of a record depends on base and offset.
+ * <p>Callers identify a file together with its base, the position of offset 0, because a record's CRC depends on base
+ * and offset.
  */
 final class FileWindow {
     static final int BYTES = 256 << 10;
@@ -20,7 +21,7 @@ final class FileWindow {
 
     private long warnThresholdBytes = 2 * HeapBudget.LARGEST_BODY.bytes();
     private final ByteBuffer defaultBuffer = ByteBuffer.allocateDirect(BYTES);
-    /** On the heap while it has a record that is larger than {@link #defaultBuffer}. */
+    /** The active buffer: a heap buffer while it holds a record that is larger than {@link #defaultBuffer}. */
     private ByteBuffer buffer = defaultBuffer;
 
     private @Nullable LogFile file;
@@ -30,24 +31,24 @@ final class FileWindow {
 
     private boolean hasHeaderChecks = true;
 
-    /** A window for files of version 1. Only the checksum of a whole record tells there whether it is intact. */
+    /** Creates a window for version 1 files, whose records have no separate header checksum. */
     static FileWindow withoutHeaderChecks() {
         FileWindow window = new FileWindow();
         window.hasHeaderChecks = false;
         return window;
     }
 
-    /** Reads a record, and reads ahead by the size of the window. For sequential reads. */
+    /** Reads a record, with a full window of read-ahead. Intended for sequential reads. */
     @Nullable
     ByteBuffer readRecord(LogFile source, long position) throws IOException {
         return readRecord(source, position, BYTES);
     }
 
     /**
-     * The payload of the intact record at a position, valid until the next call; null when there is none. The methods
-     * below return the fields of its header.
+     * Returns the payload of the record at a position, or null if there is no intact record. The payload is valid until
+     * the next call. The accessors below return the record's header fields.
      *
-     * @param readAheadBytes number of bytes to read from here if the record is not in the window
+     * @param readAheadBytes number of bytes to read if the record is not already buffered
      */
     @Nullable
     ByteBuffer readRecord(LogFile source, long position, int readAheadBytes) throws IOException {
@@ -55,13 +56,13 @@ final class FileWindow {
         return readRecord(source, position - offset, offset, readAheadBytes);
     }
 
-    /** {@link #readRecord(LogFile, long, int)} at any offset, also behind those that a position can say. */
+    /** Like {@link #readRecord(LogFile, long, int)}, but also for offsets too large to be encoded in a position. */
     @Nullable
     ByteBuffer readRecord(LogFile source, long base, long offset, int readAheadBytes) throws IOException {
         boolean wasBuffered = covers(source, offset);
         ByteBuffer payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
         if (payload == null && wasBuffered) {
-            // The window may be out of date, because the file may have grown or been reused.
+            // The buffered data may be stale, because the file may have grown or been reused.
             file = null;
             payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
         }
@@ -77,7 +78,7 @@ final class FileWindow {
             return null;
         }
         int length = RecordFraming.length(buffer, recordStart);
-        // A damaged length could ask for a huge buffer, so the size of the file is checked first.
+        // Check the file size first, because a corrupt length could cause a huge allocation.
         if (recordStart + length > filledBytes && offset + length > source.size()) {
             return null;
         }
@@ -106,8 +107,8 @@ final class FileWindow {
     }
 
     /**
-     * Whether the header of the record at an offset can be trusted, whatever its payload is. Then the methods above
-     * return its fields.
+     * Reads the record header at an offset and returns whether it is intact, regardless of the payload. If it is, the
+     * accessors above return its fields.
      */
     boolean verifyHeader(LogFile source, long base, long offset, long end) throws IOException {
         return load(source, offset, RecordFraming.HEADER_BYTES, BYTES) && verifyHeader(base + offset, end - offset);
@@ -122,7 +123,7 @@ final class FileWindow {
         return isIntact;
     }
 
-    /** The offset of the first intact record between two offsets, or -1. Takes one pass over the bytes. */
+    /** Returns the offset of the first intact record between two offsets, or -1. Scans the bytes once. */
     long findNextRecord(LogFile source, long base, long startOffset, long end) throws IOException {
         long offset = startOffset + 7 & ~7L;
         while (offset + RecordFraming.HEADER_BYTES <= end && load(source, offset, RecordFraming.HEADER_BYTES, BYTES)) {
@@ -163,18 +164,18 @@ final class FileWindow {
         return isIntact;
     }
 
-    /** The durable position in the mark that was found last. */
+    /** Returns the durable position stored in the last mark found. */
     long markDurablePosition() {
         return buffer.getLong(recordStart + RecordFraming.HEADER_BYTES);
     }
 
-    /** Empties the window. Needed when a file is reused. */
+    /** Discards the buffered data. Must be called when a file is reused. */
     void reset() {
         file = null;
         buffer = defaultBuffer;
     }
 
-    /** For a window that may now be idle for long. The memory plan has no room for a large record that stays. */
+    /** Frees an oversized buffer before the window goes idle, because the memory budget does not allow keeping it. */
     void releaseLargeBuffer() {
         if (buffer.capacity() > BYTES) {
             reset();
@@ -185,12 +186,12 @@ final class FileWindow {
         return isSameFile(source) && offset >= bufferOffset && offset < bufferOffset + filledBytes;
     }
 
-    @SuppressWarnings("ReferenceEquality") // checks whether the window holds a part of the same open file
+    @SuppressWarnings("ReferenceEquality") // identity check for the same open file
     private boolean isSameFile(LogFile source) {
         return file == source;
     }
 
-    /** The JVM exits at an OutOfMemoryError, so the hint must come first. */
+    /** Logs a hint before a large allocation, because the JVM exits on an OutOfMemoryError. */
     private void warnIfLarge(int bytes) {
         if (bytes > warnThresholdBytes) {
             warnThresholdBytes = 2L * bytes;

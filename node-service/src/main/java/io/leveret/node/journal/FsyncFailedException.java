@@ -2,7 +2,9 @@ package io.leveret.node.journal;
 
 import java.io.IOException;
 
-/** An fsync failed. The content of the disk is unknown, and a second fsync may falsely succeed, so the node stops. */
+/**
+ * Thrown when an fsync fails. The disk's content is then unknown and a retry may falsely succeed, so the node stops.
+ */
 final class FsyncFailedException extends Exception {
     private static final long serialVersionUID = 1;
 

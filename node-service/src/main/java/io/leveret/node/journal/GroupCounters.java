@@ -2,7 +2,7 @@ package io.leveret.node.journal;
 
 import io.leveret.node.runtime.NodeClock;
 
-/** Counts groups and fsyncs of the log. The writing thread writes the counters, any thread reads them. */
+/** Counts the log's group writes and fsyncs. Updated only by the writer thread; may be read from any thread. */
 final class GroupCounters {
 
     private final NodeClock clock;

@@ -5,112 +5,105 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * The storage of a node: many streams of records in one log. A stream is a number, which belongs to one replica of a
- * queue. A record is (stream, type, payload) at a position. Positions grow in append order over all streams.
+ * A node's message storage: many streams of records in one log. A stream is identified by a number and belongs to one
+ * queue replica. A record is a (stream, type, payload) tuple at a position. Positions increase in append order across
+ * all streams.
  *
  * <pre>
  * owner ── append… commit ──► buffer ──► write-ahead log (one fsync per group) ──► durable listeners
- *                                              │ above its limit: the oldest file is released
- * owner ◄── release(range) ── background ◄─────┘
- * owner ── answer(live positions, checkpoint) ──► segments, manifest ──► moved(from, to) ──► file reused
+ *                                              │ above its limit: the oldest file is reclaimed
+ * owner ◄── reclaim(range) ── background ◄─────┘
+ * owner ── respond(live positions, checkpoint) ──► segments, manifest ──► moved(from, to) ──► file reused
  * </pre>
  *
- * <p>Log files hold the young records. Before a log file is released, its records that are still live are copied to
- * segments. Each stream has one owner, which appends, answers and drops in one thread at a time. {@link #recover} runs
- * once, before everything else. All other methods may be called from any thread and never block it.
+ * <p>Log files hold recent records. Before a log file is reclaimed, its live records are copied to segments. Each
+ * stream has one owner, which appends, responds and drops from one thread at a time. {@link #recover} runs once, before
+ * everything else. All other methods may be called from any thread and never block.
  */
 public interface Journal extends AutoCloseable {
-    /** No position. It stands for a message that is on no disk, or whose record is damaged. */
+    /** The position of a message that is not on disk, or whose record is corrupt. */
     long NO_POSITION = 0;
 
-    /** Owners use the record types 1 to this. */
+    /** The highest record type available to stream owners. The lowest is 1. */
     int MAX_TYPE = 127;
 
-    /** The maximum number of payload bytes that can be repeated in the index. */
+    /** Maximum number of payload bytes that can be duplicated in the index. */
     int MAX_META_BYTES = 255;
 
-    /** The maximum size of a payload in bytes. */
     int MAX_PAYLOAD_BYTES = 512 << 20;
 
     /**
-     * Passes everything that is stored to the visitor, in the calling thread, and opens the journal for appends. The
-     * visitor sees for each stream: its checkpoint, its stored records, then the records after the checkpoint in append
+     * Replays all stored data to the visitor on the calling thread, and opens the journal for appends. For each stream,
+     * the visitor receives its checkpoint, its stored records, and then the records after the checkpoint in append
      * order.
      */
     RecoveryReport recover(RecoveryVisitor visitor);
 
     /**
-     * Sets the owner that answers when storage is released. Called once, before the first append. The owner is set here
-     * because it needs the journal itself.
+     * Sets the handler for reclaim requests. Called once, before the first append. It is not a constructor argument
+     * because the handler depends on the journal.
      */
     void setReclaimHandler(ReclaimHandler handler);
 
     /**
      * Copies a record into the current group and returns its position. The record becomes durable soon after
-     * {@link #commit}, or within {@link JournalSettings#maxSyncDelayNanos()} without it. An append never fails for lack of
-     * space; the caller checks {@link #isCongested}.
+     * {@link #commit}, or within {@link JournalSettings#maxSyncDelayNanos()} without it. An append never fails for lack
+     * of space; the caller checks {@link #isCongested}.
      *
-     * @param metaBytes number of bytes at the beginning of the payload that are repeated in the index, so that recovery
-     *     need not read the rest; 0 for records that are never live, because their effect is in the checkpoint
-     * @param head the first part of the payload, from its position to its limit; both stay unchanged
+     * @param metaBytes number of leading payload bytes to duplicate in the index, so that recovery need not read the
+     *     rest; 0 for records that are never live, because their effect is in the checkpoint
+     * @param head the first part of the payload, from its position to its limit, neither of which is modified
      * @param second the next part, may be empty
      * @param third the last part, may be empty
      */
     long append(long stream, int type, int metaBytes, ByteBuffer head, byte[] second, byte[] third);
 
-    /** {@link #append(long, int, int, ByteBuffer, byte[], byte[])} of a payload in one piece. */
+    /** Like {@link #append(long, int, int, ByteBuffer, byte[], byte[])}, for a payload in a single buffer. */
     long append(long stream, int type, int metaBytes, ByteBuffer payload);
 
-    /**
-     * Writes and fsyncs everything that was appended so far, without waiting for more. Call it once per batch of
-     * appends.
-     */
+    /** Requests an immediate write and fsync of everything appended so far. Call it once per batch of appends. */
     void commit();
 
-    /** All records below this position are on disk, fsynced. */
+    /** Returns the position below which all records are fsynced. */
     long durablePosition();
 
     /**
-     * Adds a listener that receives the new {@link #durablePosition} after each fsync, on the journal's writing thread.
+     * Adds a listener that receives the new {@link #durablePosition} after each fsync, on the journal's writer thread.
      * It must not block. Add listeners before the first append.
      */
     void addDurableListener(LongConsumer listener);
 
-    /** Whether too much waits to be written. Publishers should be blocked while this is true. */
+    /** Whether the write backlog is too large. Publishers should be blocked while this is true. */
     boolean isCongested();
 
-    /**
-     * Adds a listener that runs on a thread of the journal when {@link #isCongested} turns false. It must not block.
-     */
+    /** Adds a listener that runs on a journal thread when {@link #isCongested} becomes false. It must not block. */
     void addCongestionClearedListener(Runnable listener);
 
     /**
-     * Reads records, including those that are not written yet. The callback runs on the journal's reading thread: once
-     * per position in the given order, then {@link ReadCallback#onFinished}. Ascending positions need the fewest reads of
-     * the disk.
+     * Reads records, including those not yet written. The callback runs on the journal's reader thread: once per
+     * position in the given order, then {@link ReadCallback#onFinished}. Ascending positions need the fewest disk
+     * reads.
      */
     void read(long stream, long[] positions, ReadCallback callback);
 
     /**
-     * Shows one stream to the visitor as {@link #recover} does, for an owner that has lost its state. Until the stage
-     * completes, the owner appends nothing to this stream, does not answer {@link ReclaimHandler#onReclaimRequest}, and answers
-     * {@link ReclaimHandler#onRecordsMoved} at once: it gets the new positions anyway.
+     * Replays one stream to the visitor as {@link #recover} does, for an owner that has lost its state. Until the stage
+     * completes, the owner must not append to the stream or respond to {@link ReclaimHandler#onReclaimRequest}, and
+     * must acknowledge {@link ReclaimHandler#onRecordsMoved} immediately, since the replay provides the new positions.
      *
-     * @return fails when the visitor fails or the disk cannot be read
+     * @return a stage that fails if the visitor fails or the disk cannot be read
      */
     CompletionStage<Void> replayStream(long stream, RecoveryVisitor visitor);
 
     /**
-     * Reports that a record is no longer live. Call it after the record that settles the message was appended. Only
-     * positions with {@link #isInSegment} need it, others are ignored. The journal rewrites segments with few live
-     * records.
+     * Reports that a record is no longer live, so that sparse segments can be rewritten. Call it after appending the
+     * record that settles the message. Positions for which {@link #isInSegment} is false are ignored.
      */
     void discard(long stream, long position);
 
     /**
-     * Drops a stream. The journal ignores everything that was appended to it so far, and does so after a restart once
-     * the drop is durable. Pending reads may still be answered. Records appended later under this number form a new
-     * stream.
+     * Drops a stream. The journal ignores everything appended to it so far, including after a restart once the drop is
+     * durable. Pending reads may still complete. Records appended later under the same number form a new stream.
      */
     void drop(long stream);
 

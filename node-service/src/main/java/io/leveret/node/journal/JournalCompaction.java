@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work of the background thread, in small steps: it releases log files above the limit, rewrites sparse segments,
- * and keeps a preallocated log file ready. Its copying is throttled, unless the log is far above its limit.
+ * The background thread's work, run in small steps: reclaims log files above the limit, rewrites sparse segments, and
+ * keeps a preallocated log file ready. Copying is throttled unless the log is far above its limit.
  */
 final class JournalCompaction implements ReclaimJob.Context {
     private static final Logger LOG = LoggerFactory.getLogger(JournalCompaction.class);
@@ -29,7 +29,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long SYNC_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The parts of the journal that the background uses. */
+    /** The journal operations that compaction depends on. */
     interface Callbacks {
         void wakeUpBackground();
 
@@ -51,7 +51,7 @@ final class JournalCompaction implements ReclaimJob.Context {
     private final Manifest manifest;
     private final FileWindow window = new FileWindow();
     private final Map<Long, Long> drops = new HashMap<>();
-    /** Streams that their owners read back. Bound: one for each owner. */
+    /** Pending stream replays. Bound: one per stream owner. */
     private final ConcurrentLinkedQueue<StreamReplayTask> pendingReplays = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable ReclaimHandler reclaimHandler;
@@ -61,11 +61,11 @@ final class JournalCompaction implements ReclaimJob.Context {
     private boolean preferSegment;
     private volatile boolean isFenced;
     private long lastCorruptSequence;
-    /** Log files below this sequence are not used again. */
+    /** Log files below this sequence number are never reused. */
     private long minReusableSequence;
 
     private @Nullable LogFile spare;
-    /** The newest log file at the time the last spare file was created. The spare file is named after it. */
+    /** Sequence number of the newest log file when the last spare was created. The spare is named after it. */
     private long spareSequence = -1;
 
     private long spareFilledBytes;
@@ -90,11 +90,11 @@ final class JournalCompaction implements ReclaimJob.Context {
         manifest = new Manifest(storage, window);
     }
 
-    /** Recovers the segments, then the log, and begins a new log file. */
+    /** Recovers the segments and then the log, and starts a new log file. */
     RecoveryReport recover(RecoveryVisitor visitor) throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
         try {
-            // Recovery deletes files that others have replaced. After a kill the names of those may not be durable.
+            // Recovery deletes superseded files. After a kill, the names of their replacements may not be durable yet.
             storage.syncDirectory();
         } catch (FsyncFailedException e) {
             throw new IOException(e);
@@ -133,8 +133,8 @@ final class JournalCompaction implements ReclaimJob.Context {
     }
 
     /**
-     * Runs one step. Returns how long to wait before the next one, in nanoseconds; {@link #wakeUp} ends the wait. After
-     * an exception the step is repeated.
+     * Runs one step. Returns how long to wait before the next one, in nanoseconds; {@link #wakeUp} ends the wait. A
+     * step that throws is retried.
      */
     long step() throws IOException, FsyncFailedException {
         window.releaseLargeBuffer();
@@ -198,8 +198,8 @@ final class JournalCompaction implements ReclaimJob.Context {
             LogFile anyFile = log.files().firstEntry().getValue().file;
             return ReclaimJob.ofCheckpoints(anyFile, handler, this, segments, manifest, window);
         }
-        // Logs and segments alternate. Otherwise a log that is always above its limit would keep sparse segments for
-        // ever.
+        // Alternate between log files and segments, so that a log that is always above its limit cannot starve sparse
+        // segments.
         Segment sparse = segments.sparsest();
         if (sparse != null && (preferSegment || !isLogDue())) {
             preferSegment = false;
@@ -306,11 +306,11 @@ final class JournalCompaction implements ReclaimJob.Context {
         return 0;
     }
 
-    /** Fills a spare file with zeros in small pieces, so that the writing thread never has to extend a file. */
+    /** Zero-fills a spare file in small steps, so that the writer thread never has to extend a file. */
     private long prepareSpare() throws IOException, FsyncFailedException {
         LogFile file = spare;
         long newest = log.files().lastKey();
-        // The writing thread may be about to rename the spare file of this name, so the file must not be opened again.
+        // The writer thread may be about to rename the spare with this name, so it must not be opened again.
         if (!log.spares().isEmpty() || (file == null && newest == spareSequence)) {
             return POLL_INTERVAL_NANOS;
         }
@@ -332,8 +332,9 @@ final class JournalCompaction implements ReclaimJob.Context {
     }
 
     /**
-     * Each piece has an fsync of its own, because confirms would wait behind one of the whole file. The writes are small,
-     * because Linux keeps the pages of a write together, and goes through all of them with each later fsync.
+     * Writes zeros and fsyncs them. Each step is fsynced separately, because one fsync of the whole file would delay
+     * confirms. The writes are small, because Linux keeps the pages of a write together and scans all of them on each
+     * later fsync.
      */
     private void fill(LogFile file, int bytes) throws IOException, FsyncFailedException {
         for (int offset = 0; offset < bytes; offset += ZEROS.length) {
@@ -346,7 +347,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         }
     }
 
-    // ---- for any thread
+    // ---- callable from any thread
 
     CompletionStage<Void> replayStream(long stream, RecoveryVisitor visitor) {
         StreamReplayTask replay = new StreamReplayTask(stream, buffer.end(), visitor);
@@ -385,7 +386,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         return isOverfull;
     }
 
-    // ---- for the job
+    // ---- context of the reclaim job
 
     @Override
     public long endOfLog() {

@@ -10,21 +10,22 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Gives the files of a journal to the journal of another folder, although the earlier owner may still be about to write
- * to them. Both folders then have the same files under names of their own (hard links). What the earlier owner renames,
- * creates or deletes stays in its folder. The later journal only reads these files: see
- * {@link JournalSettings#inherited}. The manifest is copied, because a journal continues it.
+ * Hands a journal's files over to a journal in another directory, even though the previous owner may still write to
+ * them. The files are hard-linked, so whatever the previous owner renames, creates or deletes affects only its own
+ * directory. The new journal only reads these files: see {@link JournalSettings#inherited}. The manifest is copied,
+ * because the new journal appends to it.
  *
- * <p>A late write can only add to the end of a log file or segment. The manifest, or the header of the next log file,
- * tells where that end was.
+ * <p>A late write can only append to a log file or segment. The manifest, or the header of the next log file, records
+ * where the valid data ends.
  */
 public final class JournalHandover {
     private JournalHandover() {}
 
     /**
-     * Fills an empty folder. The content is durable when this returns, and the names after an fsync of the folder.
+     * Populates an empty directory. The contents are durable on return, and the names after an fsync of the directory.
      *
-     * @throws IOException also when the earlier owner has removed a file in the meantime; then begin again
+     * @throws IOException on failure, including if the previous owner has removed a file meanwhile; the caller should
+     *     then start over
      */
     public static void link(Path from, Path to) throws IOException {
         for (Path path : files(from)) {
@@ -47,7 +48,7 @@ public final class JournalHandover {
         try {
             Files.createLink(target, file);
         } catch (UnsupportedOperationException | FileSystemException e) {
-            // Some network storage has no hard links. A copy takes longer, and serves as well.
+            // Some network storage does not support hard links. A copy is slower, but works just as well.
             copy(file, target);
         }
     }

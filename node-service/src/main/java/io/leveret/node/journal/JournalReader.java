@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers reads on the reading thread, in the order in which they were requested. A released file is reused after a
- * fence, which runs after all earlier reads. The number of requests is bounded by the read windows of the owners.
+ * Serves reads on the reader thread, in request order. A reclaimed file is reused only after a fence, which runs after
+ * all earlier reads. The number of requests is bounded by the owners' read windows.
  */
 final class JournalReader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
 
-    /** Finds the file of a position. */
+    /** Finds the file that contains a position. */
     @FunctionalInterface
     interface FileLocator {
         @Nullable
@@ -47,12 +47,12 @@ final class JournalReader {
         jobs.add(new Job(stream, positions, callback, null));
     }
 
-    /** Runs the task on the reading thread after all reads that were requested so far. */
+    /** Runs the task on the reader thread after all reads requested so far. */
     void fence(Runnable task) {
         jobs.add(new Job(0, new long[0], null, task));
     }
 
-    /** Answers one read. Returns false when there is none. */
+    /** Serves one request. Returns false if none is pending. */
     boolean step() {
         Job job = jobs.poll();
         if (job == null) {
@@ -111,7 +111,7 @@ final class JournalReader {
         }
     }
 
-    /** The number of bytes that one read should cover, so that it includes the following positions. */
+    /** Returns how many bytes to read so that one disk read also covers the following positions. */
     private static int readAheadBytes(long[] positions, int index) {
         long from = positions[index];
         int last = index;

@@ -7,14 +7,13 @@ import java.util.concurrent.TimeUnit;
  * Sizes and limits of a journal.
  *
  * @param logFileBytes size of a write-ahead log file, which is preallocated and reused
- * @param maxLogFiles full log files above this number are released; this limits the log and the time of a recovery
- * @param segmentBytes a segment is closed when it reaches this size
- * @param maxBufferBytes the journal is congested when more bytes than this wait to be written
+ * @param maxLogFiles full log files above this number are reclaimed, which bounds log size and recovery time
+ * @param segmentBytes size at which a segment is closed
+ * @param maxBufferBytes number of unwritten bytes above which the journal is congested
  * @param maxGroupBytes maximum number of bytes written before the next fsync
- * @param copyBytesPerSecond maximum rate of copying by the background; it does not apply when the log is far above its
- *     limit
+ * @param copyBytesPerSecond rate limit for background copying; ignored when the log is far above its limit
  * @param maxSyncDelayNanos maximum time that an append waits for its fsync without a commit
- * @param isInherited another process may still write to the log files and segments that exist at the start, so the
+ * @param isInherited whether another process may still write to the existing log files and segments, in which case the
  *     journal only reads and deletes them
  */
 public record JournalSettings(
@@ -28,7 +27,7 @@ public record JournalSettings(
         boolean isInherited) {
     private static final int MIB = 1 << 20;
     private static final int MAX_LOG_FILES = 8;
-    /** The log may take an eighth of the disk. */
+    /** The log may use up to an eighth of the disk. */
     private static final int DISK_DIVISOR = 8;
 
     public JournalSettings {
@@ -40,7 +39,7 @@ public record JournalSettings(
         }
     }
 
-    /** Settings of a journal that has its files for itself. */
+    /** Creates settings for a journal that owns its files exclusively. */
     public JournalSettings(
             int logFileBytes,
             int maxLogFiles,
@@ -60,7 +59,7 @@ public record JournalSettings(
                 false);
     }
 
-    /** The same sizes and limits for files that {@link JournalHandover} has linked. */
+    /** Returns these settings for a journal whose files were linked by {@link JournalHandover}. */
     public JournalSettings inherited() {
         return new JournalSettings(
                 logFileBytes,
@@ -74,11 +73,12 @@ public record JournalSettings(
     }
 
     /**
-     * The defaults of a node: 8 log files of 64 MiB, or fewer on a small disk. To release a file takes free space, so the log
-     * must not fill the disk.
+     * Returns a node's defaults: 8 log files of 64 MiB, or fewer on a small disk. Reclaiming a file needs free space,
+     * so the log must not fill the disk.
      *
      * @param diskBytes the size of the disk
-     * @param heapBytes the size of the heap, where large records wait to be written */
+     * @param heapBytes the size of the heap, where large records are buffered
+     */
     public static JournalSettings standard(long diskBytes, long heapBytes) {
         int bufferBytes = (int) HeapBudget.JOURNAL.bytesFor(heapBytes);
         int fileBytes = 64 * MIB;
@@ -93,7 +93,7 @@ public record JournalSettings(
                 TimeUnit.MILLISECONDS.toNanos(100));
     }
 
-    /** The defaults with a large disk and heap. */
+    /** Returns the defaults for a large disk and heap. */
     public static JournalSettings standard() {
         return standard(Long.MAX_VALUE, Long.MAX_VALUE);
     }

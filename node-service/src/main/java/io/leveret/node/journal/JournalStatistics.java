@@ -1,7 +1,7 @@
 package io.leveret.node.journal;
 
 /**
- * Counters since the start, and current sizes.
+ * The journal's counters since startup, and its current sizes.
  *
  * @param copiedBytes bytes copied to segments, from the log or from sparse segments
  */

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads the format versions in the headers of a closed journal. It changes nothing. */
+/** Reads the format versions from the file headers of a closed journal, without modifying it. */
 public final class JournalVersions {
     private JournalVersions() {}
 
-    /** @throws UnknownFormatException when a file has another version than the current one */
+    /** @throws UnknownFormatException if any file is not of the current version */
     public static void check(Path directory) throws IOException {
         for (Map.Entry<String, Integer> entry : read(directory).entrySet()) {
             if (entry.getValue() != LogFileHeader.VERSION) {
@@ -21,7 +21,7 @@ public final class JournalVersions {
         }
     }
 
-    /** The version of each file that counts and has an intact header, by name. */
+    /** Returns the version of each data file that has an intact header, by file name. */
     static Map<String, Integer> read(Path directory) throws IOException {
         Map<String, Integer> versions = new TreeMap<>();
         if (!FileTree.isDirectory(directory)) {
@@ -39,7 +39,7 @@ public final class JournalVersions {
         return versions;
     }
 
-    /** The magic of a file with this name; 0 for one whose content never counts. */
+    /** Returns the magic number expected for a file name, or 0 for a file whose content is never used. */
     static long magic(String name) {
         return switch (name.replaceFirst("-[0-9a-f]{16}$", "-N")) {
             case "log-N" -> LogFileHeader.LOG;

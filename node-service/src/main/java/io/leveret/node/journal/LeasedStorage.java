@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Files that may be changed only while a lease lasts. An fsync succeeds only if the lease still lasted after it. So the
- * journal confirms no record that a later owner of the folder may have missed.
+ * File storage that may be modified only while a lease is held. An fsync succeeds only if the lease is still valid
+ * afterwards, so the journal never confirms a record that the directory's next owner may have missed.
  */
 final class LeasedStorage implements FileStorage {
     private final FileStorage storage;

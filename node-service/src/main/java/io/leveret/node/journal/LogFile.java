@@ -3,7 +3,7 @@ package io.leveret.node.journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One file. Reads and writes name their offset, so several threads may use the file at once. */
+/** A journal file. Reads and writes are positional, so several threads may use it concurrently. */
 interface LogFile {
     String name();
 

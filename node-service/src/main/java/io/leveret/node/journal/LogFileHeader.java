@@ -7,16 +7,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first 64 bytes of every file of the journal.
+ * The first 64 bytes of every journal file.
  *
  * @param magic the kind of the file
- * @param number the sequence of a log file, or the number of a segment or manifest
+ * @param number the sequence number of a log file, or the number of a segment or manifest
  * @param previousEnd log files only: the position at which the previous log file ends
- * @param durable log files only: the durable position when the file was begun
+ * @param durable log files only: the durable position when the file was started
  */
 record LogFileHeader(long magic, long number, long previousEnd, long durable) {
     static final int BYTES = 64;
-    /** The magics are eight ASCII characters each: LEVRTLOG, LEVRTSEG, LEVRTIDX, LEVRTMAN. */
+    /** The magic numbers are eight ASCII characters each: LEVRTLOG, LEVRTSEG, LEVRTIDX, LEVRTMAN. */
     static final long LOG = 0x4C455652544C4F47L;
 
     static final long SEGMENT = 0x4C45565254534547L;
@@ -38,12 +38,12 @@ record LogFileHeader(long magic, long number, long previousEnd, long durable) {
         file.write(bytes.rewind(), 0);
     }
 
-    /** The header, or null when there is no intact one. */
+    /** Reads the header, or returns null if it is missing or corrupt. */
     static @Nullable LogFileHeader read(LogFile file, long magic) throws IOException {
         return read(file, magic, VERSION);
     }
 
-    /** The same for a file of this version. */
+    /** Reads the header of a file that must have the given format version. */
     static @Nullable LogFileHeader read(LogFile file, long magic, int version) throws IOException {
         ByteBuffer bytes = readIfIntact(file, magic);
         if (bytes == null) {

@@ -6,9 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The footer of a complete log file: a record behind all others, with the number of records of each stream in the file.
- */
+/** The last record of a complete log file, which holds the number of records of each stream in the file. */
 final class LogFooter {
     private static final int ENTRY_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -27,7 +25,7 @@ final class LogFooter {
         file.file.write(bytes.clear(), Positions.offset(file.end));
     }
 
-    /** The number of records by stream; null when there is no intact footer at this position. */
+    /** Returns the record count of each stream, or null if there is no intact footer at this position. */
     static @Nullable Map<Long, Integer> read(FileWindow window, LogFile file, long position) throws IOException {
         ByteBuffer payload = window.readRecord(file, position);
         if (payload == null || window.type() != RecordFraming.FOOTER) {

@@ -13,18 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the write-ahead log, oldest record first.
+ * Replays the write-ahead log, oldest record first.
  *
- * <p>Each file header names the end of the previous file. Recovery follows these from the newest file to the oldest,
- * and ignores files in between, because an earlier recovery cut them off. The last mark, or a newer header, gives the
- * durable position. An unreadable record below that position is damage: recovery goes on with the next record that is
- * intact. The header of the lost record tells whose it was. When that is unreadable, too, the footer of the file tells
- * which streams lack records. An unreadable record above the durable position is the torn tail, and the log ends there.
+ * <p>Each file header records where the previous file ends. Recovery follows this chain from the newest file to the
+ * oldest, and ignores files outside it, which an earlier recovery truncated away. The last mark, or a newer header,
+ * gives the durable position. An unreadable record below that position is corruption, and recovery resumes at the next
+ * intact record. The lost record's header identifies its stream; if that is unreadable too, the file's footer shows
+ * which streams are missing records. An unreadable record above the durable position is a torn tail, and the log ends
+ * there.
  */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-    /** A file of the log, and the end of its records as far as it is known. */
+    /** Recovery state of one log file, including the end of its records, if known. */
     private static final class ScannedFile {
         final long sequence;
         final LogFile file;
@@ -36,7 +37,7 @@ final class LogRecovery {
         int end;
         boolean isEndKnown;
         boolean isCorrupt;
-        /** The end of the last stretch whose records cannot be told by their headers; 0 for none. */
+        /** End of the last corrupt range whose record headers are unreadable; 0 if there is none. */
         int unattributedEnd;
 
         ScannedFile(long sequence, LogFile file, @Nullable LogFileHeader header) throws IOException {
@@ -69,9 +70,9 @@ final class LogRecovery {
     }
 
     /**
-     * Finds the files of the log. Before {@link #read()}.
+     * Finds the log files. Must be called before {@link #read()}.
      *
-     * @param reclaimedThrough files up to this sequence are no longer needed
+     * @param reclaimedThrough files up to this sequence number are no longer needed
      */
     void findFiles(long reclaimedThrough) throws IOException {
         TreeMap<Long, ScannedFile> filesBySequence = new TreeMap<>(Collections.reverseOrder());
@@ -94,12 +95,15 @@ final class LogRecovery {
         end = Positions.inLog(reclaimedThrough, LogFileHeader.BYTES);
     }
 
-    /** Whether files are missing behind the last released one. Perhaps they were released, and the manifest lost that. */
+    /**
+     * Whether files are missing after the last reclaimed one. They may have been reclaimed in a manifest batch that was
+     * lost.
+     */
     boolean isBeginningMissing() {
         return isBeginningMissing;
     }
 
-    /** Passes the records on. */
+    /** Replays the records of all files. */
     void read() throws IOException {
         for (ScannedFile scanned : chain) {
             if (isTruncated) {
@@ -238,12 +242,12 @@ final class LogRecovery {
     }
 
     /**
-     * Passes over an unreadable record. Returns the offset of the next one, or -1 when the file had no more: the header
-     * of the next file, which would tell, is damaged.
+     * Skips an unreadable record, and returns the offset of the next one. Returns -1 if there is none and the file's
+     * end is unknown, because the next file's header is corrupt.
      */
     private int skipCorruptRecord(ScannedFile scanned, int offset, StreamTable table) throws IOException {
         boolean holdsDurableEnd = Positions.fileNumber(durable) == scanned.sequence;
-        // Behind the durable position an unreadable record is the torn tail, and nothing behind that counts.
+        // Past the durable position, an unreadable record is a torn tail, and everything after it is ignored.
         int limit = holdsDurableEnd
                 ? Math.min(scanned.maxSize, Positions.offset(durable))
                 : Math.min(scanned.end, scanned.maxSize);
@@ -271,7 +275,7 @@ final class LogRecovery {
         return end;
     }
 
-    /** Only the payload of this record is damaged. */
+    /** Handles a record whose header is intact but whose payload is corrupt. */
     private void onCorruptPayload(ScannedFile scanned, long position, StreamTable table) {
         long stream = window.stream();
         if (window.type() == RecordFraming.DROP) {
@@ -288,7 +292,7 @@ final class LogRecovery {
         }
     }
 
-    /** Finds the streams with fewer records than the footer says. */
+    /** Marks as corrupt each stream that has fewer records than the footer lists. */
     private void markAffectedStreams(ScannedFile scanned, StreamTable table) throws IOException {
         String reason = "records in " + scanned.file.name() + " are unreadable";
         Map<Long, Integer> expected = scanned.isEndKnown
@@ -310,7 +314,7 @@ final class LogRecovery {
         return recoveredFiles;
     }
 
-    /** Files without records, which can be reused. */
+    /** Files that hold no valid records and can be reused. */
     List<LogFile> unusedFiles() {
         return unusedFiles;
     }
@@ -319,7 +323,6 @@ final class LogRecovery {
         return maxSequence + 1;
     }
 
-    /** The end of the log. */
     long end() {
         return end;
     }
@@ -328,7 +331,7 @@ final class LogRecovery {
         return truncatedBytes;
     }
 
-    /** The sequence of the newest file with damage, which should be released soon; 0 for none. */
+    /** Returns the sequence number of the newest corrupt file, which should be reclaimed soon; 0 if there is none. */
     long lastCorruptSequence() {
         return lastCorruptSequence;
     }

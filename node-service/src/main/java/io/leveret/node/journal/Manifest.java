@@ -16,17 +16,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The list of what is valid apart from the log: the last checkpoint of each stream, the length of each segment, and the
- * released log files. The manifest is a log of its own. It is written in batches that end with a commit, so releasing a
- * file takes the same number of fsyncs for any number of streams. When most of it is out of date it is rewritten under
- * the next number: temporary file, fsync, rename, fsync of the folder. Owned by the background thread.
+ * Records the journal's durable state apart from the log: the last checkpoint of each stream, the length of each
+ * segment, and which log files have been reclaimed. The manifest is itself a log, written in batches that end with a
+ * commit, so reclaiming a file takes the same number of fsyncs for any number of streams. When most of it is obsolete,
+ * it is rewritten under the next number: temporary file, fsync, rename, fsync of the directory. Owned by the background
+ * thread.
  *
- * <p>Memory holds one small entry per stream and segment. The bytes of the checkpoints stay in the file.
+ * <p>Bound: one small entry per stream and segment. The checkpoint contents stay in the file.
  */
 final class Manifest {
     private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
 
-    /** The valid length of the two files of a segment. */
+    /** The valid lengths of a segment's data and index files. */
     record Extent(long number, int dataEnd, int indexEnd) {}
 
     private static final String PREFIX = "manifest-";
@@ -38,7 +39,7 @@ final class Manifest {
     private final FileWindow window;
     private final CheckpointAppender checkpointAppender = new CheckpointAppender();
     private final Map<Long, Checkpoint> checkpoints = new HashMap<>();
-    /** The positions at which streams were dropped, as long as the log files with these positions are not released. */
+    /** The position at which each stream was dropped, kept until the log file with that position is reclaimed. */
     private final Map<Long, Long> drops = new HashMap<>();
 
     private final TreeMap<Long, Extent> segments = new TreeMap<>();
@@ -49,14 +50,16 @@ final class Manifest {
     private long reclaimedThrough;
     private long liveBytes;
     private boolean isCommitAdded;
-    /** A part of the manifest was unreadable. It is rewritten when all streams have a new checkpoint. */
+    /** Whether part of the manifest was unreadable. It is rewritten once all streams have a new checkpoint. */
     private boolean isCorrupt;
-    /** While the manifest is read: where the first unreadable records are that may be more than a state; 0 for none. */
+    /**
+     * During recovery, the offset of the first unreadable range that may hold more than checkpoint state; 0 if none.
+     */
     private long firstUnreadableOffset;
     /** The streams whose last checkpoint is lost. */
     private final Set<Long> lostCheckpoints = new TreeSet<>();
 
-    /** @param window the one of the thread that uses the manifest */
+    /** @param window the read window of the thread that uses the manifest */
     Manifest(FileStorage storage, FileWindow window) {
         this.storage = storage;
         this.window = window;
@@ -71,17 +74,16 @@ final class Manifest {
         return segments.values();
     }
 
-    /** Log files up to this sequence are no longer needed. */
+    /** Returns the sequence number up to which log files are no longer needed. */
     long reclaimedThrough() {
         return reclaimedThrough;
     }
 
-    /** Whether a part of the manifest could not be read. */
     boolean isCorrupt() {
         return isCorrupt;
     }
 
-    /** Sets the streams whose last checkpoint is lost, so that a new one is asked for. */
+    /** Adds streams whose last checkpoint is lost, so that a new one is requested. */
     void addLostCheckpoints(Collection<Long> streams) {
         lostCheckpoints.addAll(streams);
     }
@@ -90,12 +92,12 @@ final class Manifest {
         return lostCheckpoints;
     }
 
-    /** Every stream that still has an owner has a new checkpoint. */
+    /** Called when every stream that still has an owner has a new checkpoint. */
     void onCheckpointsRenewed() {
         lostCheckpoints.clear();
     }
 
-    /** The manifest is damaged, and these segments were found. */
+    /** Replaces the segment list of a corrupt manifest with the segments found on disk. */
     void replaceSegments(List<Extent> extents) {
         segments.clear();
         extents.forEach(extent -> segments.put(extent.number, extent));
@@ -103,7 +105,7 @@ final class Manifest {
 
     // ---- adding a batch
 
-    /** Adds the checkpoint of a stream. After a failure it can be added again. */
+    /** Adds a stream's checkpoint to the batch. May be retried after a failure. */
     void addCheckpoint(long stream, long coveredEnd, long minStamp, CheckpointWriter state)
             throws IOException, FsyncFailedException {
         Checkpoint entry = checkpointAppender.write(appender(), stream, coveredEnd, minStamp, state);
@@ -111,8 +113,8 @@ final class Manifest {
     }
 
     /**
-     * Adds the drop of a stream at a position. The manifest keeps it until the log is released up to there. Otherwise
-     * recovery could take the stream's older records for a stream that still exists.
+     * Adds the drop of a stream to the batch. The manifest keeps it until the log is reclaimed up to that position;
+     * otherwise recovery could mistake the stream's older records for a live stream.
      */
     void addDrop(long stream, long position) throws IOException, FsyncFailedException {
         put(appender(), stream, position);
@@ -144,8 +146,8 @@ final class Manifest {
     }
 
     /**
-     * Commits the batch, which is durable when this returns. The batch is fsynced before its commit is written. So
-     * unreadable bytes before a commit are damage, and unreadable bytes behind the last commit are a torn tail.
+     * Commits the batch, which is durable when this returns. The batch is fsynced before its commit record is written,
+     * so unreadable bytes before a commit are corruption, and those after the last commit are a torn tail.
      */
     void commit(long sequence) throws IOException, FsyncFailedException {
         FileAppender target = appender();
@@ -166,10 +168,7 @@ final class Manifest {
         drops.values().removeIf(position -> Positions.fileNumber(position) <= sequence);
     }
 
-    /**
-     * Rewrites the manifest when most of it is out of date. Called between batches. It may be called again after a
-     * failure.
-     */
+    /** Rewrites the manifest if most of it is obsolete. Called between batches. May be retried after a failure. */
     void compactIfDue() throws IOException, FsyncFailedException {
         FileAppender target = appender;
         boolean isOversized = target != null && target.end() > COMPACTION_THRESHOLD_BYTES + 2 * liveBytes;
@@ -202,7 +201,7 @@ final class Manifest {
         target.add(0, RecordFraming.COMMIT, 0, payload.flip());
     }
 
-    /** The appender, flushed if necessary. */
+    /** Returns the appender, flushed if due. Creates the first manifest file if there is none. */
     private FileAppender appender() throws IOException, FsyncFailedException {
         FileAppender target = appender;
         if (target == null) {
@@ -227,8 +226,8 @@ final class Manifest {
     }
 
     private void rewrite(LogFile old) throws IOException, FsyncFailedException {
-        // The new number counts only when its file is complete. After a failure, such as a full disk, the next attempt
-        // uses the same file.
+        // Advance the number only once the file is complete, so that a retry, as after a full disk, reuses the same
+        // file.
         long next = number + 1;
         FileAppender target = createTemporary(next);
         Map<Long, Checkpoint> rewritten = new HashMap<>();
@@ -295,7 +294,7 @@ final class Manifest {
         return name.startsWith(PREFIX) && !isTemporary(name);
     }
 
-    /** Whether this is the name of a manifest that never counts. */
+    /** Whether this is the name of a temporary manifest, which is never read. */
     static boolean isTemporary(String name) {
         return name.endsWith(TEMPORARY_SUFFIX);
     }
@@ -331,12 +330,12 @@ final class Manifest {
         appender = new FileAppender(file, base(number), end);
     }
 
-    /** The log shows that the manifest has lost its last batches, or that there was one. */
+    /** Marks the manifest as corrupt, because the log shows that it is missing or has lost its last batches. */
     void markTailLost() {
         isCorrupt = true;
     }
 
-    /** Passes the checkpoints on. */
+    /** Replays the drops and checkpoints of all streams. */
     void replay(RecoveryStreams streams) throws IOException {
         if (isCorrupt) {
             streams.onManifestCorrupt("the manifest of the journal is corrupt or missing");
@@ -350,7 +349,7 @@ final class Manifest {
         }
     }
 
-    /** Passes the checkpoint of one stream on, while the journal is in use. */
+    /** Replays the checkpoint of one stream while the journal is in use. */
     void replay(long stream, RecoveryStreams streams) throws IOException {
         Checkpoint entry = checkpoints.get(stream);
         if (drops.containsKey(stream)) {
@@ -367,7 +366,7 @@ final class Manifest {
 
     private void replay(LogFile file, long stream, Checkpoint entry, RecoveryStreams streams) throws IOException {
         ManifestCheckpointReader state = storedState(file, stream, entry);
-        // An owner cannot take back half a state, so everything is read before the owner sees any of it.
+        // Verify the whole state first, because an owner cannot undo a partly applied one.
         if (state.verify()) {
             streams.onCheckpoint(stream, entry.coveredEnd(), entry.minStamp(), state);
         } else {
@@ -375,7 +374,7 @@ final class Manifest {
         }
     }
 
-    /** Applies the batches. Returns the end of the last complete one. */
+    /** Applies the committed batches, and returns the end offset of the last one. */
     private long scan(LogFile file) throws IOException {
         long base = base(number);
         long size = file.size();
@@ -383,13 +382,13 @@ final class Manifest {
         long end = offset;
         while (offset < size) {
             if (window.verifyHeader(file, base, offset, size) && window.type() == RecordFraming.STATE) {
-                // A checkpoint that is out of date need not be readable.
+                // Skip state records: an obsolete checkpoint need not be readable.
                 offset += window.size();
                 continue;
             }
             ByteBuffer payload = window.readRecord(file, base, offset, FileWindow.BYTES);
             if (payload == null) {
-                // A batch is durable before its commit is written. So without a later commit this is a torn tail.
+                // A batch is durable before its commit is written, so without a later commit this is a torn tail.
                 long searchFrom = offset + Long.BYTES;
                 if (window.find(file, base, searchFrom, size, RecordFraming.COMMIT, COMMIT_LENGTH) < 0) {
                     break;
@@ -416,7 +415,7 @@ final class Manifest {
         long stream = window.stream();
         if (type == RecordFraming.CHECKPOINT) {
             Checkpoint entry = Checkpoint.read(payload, offset);
-            // The records before this one, back to its start, have only its state.
+            // Unreadable bytes within this checkpoint's state records affect only that checkpoint.
             firstUnreadableOffset = firstUnreadableOffset >= entry.stateOffset() ? 0 : firstUnreadableOffset;
             pendingUpdates.add(() -> replace(stream, entry));
         } else if (type == RecordFraming.DROP) {

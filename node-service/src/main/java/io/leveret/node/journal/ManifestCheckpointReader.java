@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a checkpoint in the manifest. It is read through a window, one record at a time. */
+/** Reads a checkpoint's state from the manifest, one record at a time. */
 final class ManifestCheckpointReader implements CheckpointReader {
     private final FileWindow window;
     private final LogFile file;
-    /** The position of offset 0. */
+    /** The journal position that corresponds to file offset 0. */
     private final long base;
 
     private final long stream;
@@ -31,7 +31,7 @@ final class ManifestCheckpointReader implements CheckpointReader {
         remaining = checkpoint.stateBytes();
     }
 
-    /** Reads everything once, to see whether it can be read. */
+    /** Reads the whole checkpoint to verify it, then rewinds. */
     boolean verify() throws IOException {
         boolean isReadable = true;
         while (isReadable && remaining > 0) {
@@ -58,7 +58,7 @@ final class ManifestCheckpointReader implements CheckpointReader {
         return remaining;
     }
 
-    /** @throws UncheckedIOException when the piece cannot be read, although {@link #verify} has read it */
+    /** @throws UncheckedIOException if a record has become unreadable since {@link #verify} verified it */
     @Override
     public ByteBuffer next() {
         try {

@@ -3,8 +3,9 @@ package io.leveret.node.journal;
 import java.io.IOException;
 
 /**
- * The layout of a position: 1 bit 0, 1 bit that is set for segments, 32 bits number of the file, 30 bits offset. So
- * there can be 4,294,967,295 log files in the life of a node, which is more than 200 PiB with the standard settings.
+ * Encodes journal positions. From the highest bit: one zero bit, one bit that is set for segments, a 32-bit file number
+ * and a 30-bit offset. A node can thus use 4,294,967,295 log files in its lifetime, more than 200 PiB with the default
+ * settings.
  */
 final class Positions {
     static final int OFFSET_BITS = 30;
@@ -14,7 +15,7 @@ final class Positions {
 
     private Positions() {}
 
-    /** Called before a file gets its number. */
+    /** Checks that a new file's number fits into a position. */
     static void checkFileNumber(long number) throws IOException {
         if (number > MAX_FILE_NUMBER) {
             throw new IOException("the journal has used all of its " + MAX_FILE_NUMBER + " file numbers");
@@ -33,7 +34,7 @@ final class Positions {
         return (position & SEGMENT_FLAG) != 0;
     }
 
-    /** The sequence of a log file, or the number of a segment. */
+    /** Returns the sequence number of the log file, or the number of the segment. */
     static long fileNumber(long position) {
         return (position & ~SEGMENT_FLAG) >>> OFFSET_BITS;
     }

@@ -2,19 +2,19 @@ package io.leveret.node.journal;
 
 import java.nio.ByteBuffer;
 
-/** Receives the records of one read, on the journal's reading thread. */
+/** Receives the records of one read, on the journal's reader thread. */
 public interface ReadCallback {
     /**
-     * One record.
+     * Called for each record that was read.
      *
      * @param index the index of its position in the request
-     * @param payload valid during the call only
+     * @param payload valid only during the call
      */
     void onRecord(int index, int type, ByteBuffer payload);
 
-    /** The record at this position cannot be read: it is damaged, or it belongs to another stream. */
+    /** Called if the record at a position cannot be read, because it is corrupt or belongs to another stream. */
     void onCorrupt(int index, String reason);
 
-    /** All positions have been answered. */
+    /** Called after all positions have been processed. */
     void onFinished();
 }

@@ -15,17 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Releases one file: the oldest log file, or a sparse segment. The background thread runs the steps:
+ * Reclaims one file: the oldest log file, or a sparse segment. The background thread runs these phases:
  *
  * <pre>
- * ASKING   ask the owner of each stream, a few at a time; copy the live records; write the checkpoint to the manifest
+ * ASKING   query the stream owners, a few at a time; copy the live records; write checkpoints to the manifest
  * SYNCING  wait until the log is durable up to the latest checkpoint; fsync the copies; commit the manifest
- * MOVING   tell the owners the new positions; wait for each owner
- * FENCE    wait for the reads that were requested earlier; then the file can be reused
+ * MOVING   send the new positions to the owners; wait for each owner
+ * FENCE    wait for reads that were requested earlier; then the file can be reused
  * </pre>
  *
- * <p>After a crash before the manifest's commit the copies do not count, and everything is as before. After the commit
- * the copies replace the originals. Bounds: {@link #MAX_OUTSTANDING_REQUESTS} owners at a time, and the positions of one file's
+ * <p>A crash before the manifest commit discards the copies and changes nothing. After the commit, the copies replace
+ * the originals. Bound: requests to {@link #MAX_OUTSTANDING_REQUESTS} owners at a time, and the positions of one file's
  * records.
  */
 final class ReclaimJob {
@@ -38,7 +38,7 @@ final class ReclaimJob {
 
     private static final int MAX_OUTSTANDING_REQUESTS = 32;
     private static final int SLICE_BYTES = 1 << 20;
-    /** An owner hears of so many moved records at a time, which takes its event loop some 0.4 ms. */
+    /** Maximum number of moved records per notification. This many take the owner's event loop about 0.4 ms. */
     private static final int MAX_MOVES_PER_BATCH = 1 << 13;
 
     private record OwnerResponse(
@@ -49,7 +49,7 @@ final class ReclaimJob {
 
     private record MovedRecords(long stream, long[] from, long[] to) {}
 
-    /** The parts of the background that the job uses. */
+    /** The operations of the background thread that the job depends on. */
     interface Context {
         long endOfLog();
 
@@ -77,7 +77,7 @@ final class ReclaimJob {
     private final ConcurrentLinkedQueue<OwnerResponse> responses = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Long> acknowledgedStreams = new ConcurrentLinkedQueue<>();
     private final Set<Long> outstanding = new HashSet<>();
-    /** The positions up to which this job's checkpoints reach, by stream. */
+    /** The log position that each checkpoint written by this job extends to, by stream. */
     private final Map<Long, Long> checkpointEnds = new HashMap<>();
 
     private final Set<Long> droppedDuringJob = new HashSet<>();
@@ -122,7 +122,6 @@ final class ReclaimJob {
         segments.startCopying(stamp);
     }
 
-    /** The job for a complete log file. */
     static ReclaimJob of(
             WalFile file,
             ReclaimHandler handler,
@@ -138,7 +137,6 @@ final class ReclaimJob {
                 file, null, file.start(), file.end, file.file, streams, handler, context, segments, manifest, window);
     }
 
-    /** The job for a sparse segment. */
     static ReclaimJob of(
             Segment segment,
             ReclaimHandler handler,
@@ -167,7 +165,7 @@ final class ReclaimJob {
                 window);
     }
 
-    /** The job that renews the checkpoints of streams whose last ones are lost. It releases nothing. */
+    /** Creates a job that only rewrites lost checkpoints, and reclaims no file. */
     static ReclaimJob ofCheckpoints(
             LogFile anyFile,
             ReclaimHandler handler,
@@ -184,7 +182,7 @@ final class ReclaimJob {
         return phase;
     }
 
-    /** Whether a restart at this moment would find everything where it was before the job. */
+    /** Whether the manifest is not yet committed, so that a restart would discard the job's changes. */
     boolean isBeforeCommit() {
         return phase == Phase.ASKING || phase == Phase.SYNCING;
     }
@@ -193,16 +191,14 @@ final class ReclaimJob {
         return copiedBytes;
     }
 
-    /** One of the streams was dropped, so no owner will answer for it. */
+    /** Called when a stream is dropped, so that the job stops waiting for its owner. */
     void onStreamDropped(long stream) {
         outstanding.remove(stream);
     }
 
     // ---- ASKING
 
-    /**
-     * Asks owners and copies some records. Returns the number of bytes copied, or -1 when the job must wait for owners.
-     */
+    /** Queries owners and copies some records. Returns the bytes copied, or -1 if the job must wait for owners. */
     long queryAndCopy() throws IOException, FsyncFailedException {
         while (nextStreamIndex < streams.length && outstanding.size() < MAX_OUTSTANDING_REQUESTS) {
             long stream = streams[nextStreamIndex++];
@@ -225,7 +221,7 @@ final class ReclaimJob {
         return copy(response);
     }
 
-    /** Whether this job only renews checkpoints. A stream without an owner is dropped by its answer. */
+    /** Whether this job only renews checkpoints. Streams without an owner are dropped when they are queried. */
     private boolean isRenewal() {
         return walFile == null && segment == null;
     }
@@ -285,7 +281,7 @@ final class ReclaimJob {
         Checkpoint previous = manifest.checkpoint(response.stream);
         long droppedAt = context.drops().getOrDefault(response.stream, 0L);
         boolean isFirst = previous == null || previous.coveredEnd() <= droppedAt;
-        // A stream whose checkpoint was lost may have older copies than that.
+        // A stream whose checkpoint was lost may have copies older than this job's stamp.
         long initialStamp = manifest.lostCheckpoints().contains(response.stream) ? Journal.NO_POSITION : stamp;
         long minStamp = previous == null || isFirst ? initialStamp : previous.minStamp();
         CheckpointWriter checkpoint = response.checkpoint;
@@ -308,7 +304,7 @@ final class ReclaimJob {
 
     // ---- SYNCING
 
-    /** Whether the log is durable as far as the manifest relies on it: for the checkpoints and the drops. */
+    /** Whether the log is durable up to all the checkpoints and drops that the manifest will refer to. */
     boolean isLogDurable() {
         long requiredPosition = maxCheckpointEnd;
         for (long position : context.drops().values()) {
@@ -331,7 +327,6 @@ final class ReclaimJob {
         }
     }
 
-    /** The manifest has committed. */
     void onCommitted() {
         segments.onCommitted();
         if (isRenewal()) {
@@ -343,12 +338,12 @@ final class ReclaimJob {
 
     // ---- MOVING
 
-    /** Tells the owners the new positions. Returns true when all owners use them. */
+    /** Sends the new positions to the owners. Returns true once all owners have switched to them. */
     boolean notifyOwners() {
         for (Long stream = acknowledgedStreams.poll(); stream != null; stream = acknowledgedStreams.poll()) {
             outstanding.remove(stream);
         }
-        // A stream gets its next part when it has answered the one before.
+        // Send a stream its next batch only after it has acknowledged the previous one.
         while (nextMoveIndex < moves.size()
                 && outstanding.size() < MAX_OUTSTANDING_REQUESTS
                 && !outstanding.contains(moves.get(nextMoveIndex).stream)) {
@@ -406,8 +401,8 @@ final class ReclaimJob {
 
         @Override
         public void dropStream() {
-            // The drop is appended here and not on the background thread, because the owner's next record belongs to a
-            // new stream.
+            // Append the drop now, not on the background thread, because the owner's next record belongs to a new
+            // stream.
             context.drop(stream);
             submitResponse(new OwnerResponse(stream, () -> new long[0], null, context.endOfLog()));
         }

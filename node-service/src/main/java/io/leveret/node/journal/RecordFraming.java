@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The frame of a record, 8-byte aligned:
+ * Binary layout of a journal record, aligned to 8 bytes:
  *
  * <pre>
  *  0 int   length of the record with this header, without padding
@@ -16,16 +16,16 @@ import java.util.zip.CRC32C;
  * 20 payload, then zeros up to a multiple of 8
  * </pre>
  *
- * <p>The seed is computed from the file number and the offset. Log files are reused, so intact records of an earlier
+ * <p>The seed is computed from the file number and the offset. Log files are reused, so intact records from an earlier
  * use may follow the last record. Their CRC does not match, because no file number is used twice.
  *
- * <p>The header has a check of its own. So recovery can tell whose record it is when only the payload is damaged, and
- * finds the next record behind a damaged stretch without computing the CRC of everything that might be one.
+ * <p>The header has its own checksum. This lets recovery identify the stream when only the payload is corrupt, and find
+ * the next record after a corrupt range without computing a full CRC at every candidate offset.
  */
 final class RecordFraming {
     static final int HEADER_BYTES = 20;
 
-    /** Internal types; they are above the types of the owners. */
+    /** Internal record types, numbered above the types that stream owners may use. */
     static final int MARK = 240;
 
     static final int FOOTER = 241;
@@ -56,7 +56,7 @@ final class RecordFraming {
         return length + 7 & ~7;
     }
 
-    /** In the manifest, which may be longer than a position can say, the offset runs over into the number. */
+    /** Returns the CRC seed. In a very long manifest, the offset overflows into the file number. */
     static int seed(long position) {
         return (int) (position >>> Positions.OFFSET_BITS) * SEED_MULTIPLIER + Positions.offset(position);
     }
@@ -77,13 +77,13 @@ final class RecordFraming {
         return buffer.get(index + META_OFFSET) & 0xFF;
     }
 
-    /** Whether this can be the header of a record of at most the given length. A cheap check before the CRC. */
+    /** Cheap check before the CRC: whether this could be the header of a record that fits in {@code available}. */
     static boolean isPlausible(ByteBuffer buffer, int index, long available) {
         int length = length(buffer, index);
         return length >= HEADER_BYTES && length <= available && metaBytes(buffer, index) <= length - HEADER_BYTES;
     }
 
-    /** Whether the header has zeros in place of its check, as all have in version 1. */
+    /** Whether the header checksum is zero, as it is in all records of format version 1. */
     static boolean lacksHeaderChecksum(ByteBuffer buffer, int index) {
         return buffer.getShort(index + HEADER_CHECKSUM_OFFSET) == 0;
     }
@@ -96,9 +96,7 @@ final class RecordFraming {
         buffer.putShort(index + HEADER_CHECKSUM_OFFSET, (short) 0);
     }
 
-    /**
-     * Writes the CRC and the padding of the record at an index of the buffer. Changes the buffer's position and limit.
-     */
+    /** Writes the CRC and the padding of the record at the given index. Changes the buffer's position and limit. */
     static void seal(ByteBuffer buffer, int index, long position) {
         int length = length(buffer, index);
         for (int padding = length; padding < aligned(length); padding++) {
@@ -113,8 +111,8 @@ final class RecordFraming {
     }
 
     /**
-     * Whether the header of a record was written as it is at this position, whatever became of the payload. Changes the
-     * buffer's position and limit; the bytes stay the same.
+     * Verifies the header checksum for this position, ignoring the payload. Changes the buffer's position and limit,
+     * but not its content.
      */
     static boolean isHeaderIntact(ByteBuffer buffer, int index, long position) {
         short storedChecksum = buffer.getShort(index + HEADER_CHECKSUM_OFFSET);
@@ -126,8 +124,8 @@ final class RecordFraming {
     }
 
     /**
-     * Whether a plausible record was written at this position. Changes the buffer's position and limit; the bytes stay
-     * the same.
+     * Verifies the CRC of a record that passed {@link #isPlausible}. Changes the buffer's position and limit, but not
+     * its content.
      */
     static boolean isIntact(ByteBuffer buffer, int index, long position) {
         int storedCrc = buffer.getInt(index + CRC_OFFSET);
@@ -137,7 +135,6 @@ final class RecordFraming {
         return storedCrc == computed;
     }
 
-    /** Sets position and limit of the buffer to the payload of a record. */
     static ByteBuffer payload(ByteBuffer buffer, int index) {
         return buffer.limit(index + length(buffer, index)).position(index + HEADER_BYTES);
     }

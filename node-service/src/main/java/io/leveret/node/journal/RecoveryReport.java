@@ -3,12 +3,12 @@ package io.leveret.node.journal;
 /**
  * The result of a recovery.
  *
- * @param hasUnattributedCorruption nothing tells to which streams some unreadable records belonged, so every replica of this node
- *     counts as damaged, even one without records here
- * @param records records after checkpoints
- * @param storedRecords records of which only the index was read
- * @param corruptStreams streams that were reported as damaged
- * @param truncatedBytes bytes of a torn tail that were cut off; no record in it had been confirmed
+ * @param hasUnattributedCorruption whether some unreadable records cannot be attributed to a stream. Every replica on
+ *     this node is then treated as corrupt, even one with no records in the journal
+ * @param records number of records replayed after checkpoints
+ * @param storedRecords number of records for which only the index entry was read
+ * @param corruptStreams number of streams reported as corrupt
+ * @param truncatedBytes size of the torn tail that was truncated; none of its records had been confirmed
  */
 public record RecoveryReport(
         boolean hasUnattributedCorruption, long records, long storedRecords, int corruptStreams, long truncatedBytes) {}

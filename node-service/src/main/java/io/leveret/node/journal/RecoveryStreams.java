@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of each stream during a recovery. It decides which method of the visitor receives a record. Damage never
- * keeps a readable record from the visitor.
+ * Tracks the state of each stream during recovery, and dispatches each record to the matching visitor method. Readable
+ * records always reach the visitor, even in a corrupt stream.
  */
 final class RecoveryStreams {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryStreams.class);
@@ -18,10 +18,10 @@ final class RecoveryStreams {
     private static final class State {
         /** The checkpoint covers the records below this position. */
         long checkpointEnd = Journal.NO_POSITION;
-        /** Records below this position belong to an earlier, dropped stream of this number. */
+        /** Records below this position belong to an earlier, dropped stream with the same number. */
         long startPosition = Journal.NO_POSITION;
 
-        /** Copies with an older stamp belong to an earlier stream of this number, too. */
+        /** Copies with an older stamp also belong to an earlier stream with the same number. */
         long minStamp = Journal.NO_POSITION;
 
         long droppedAt = Journal.NO_POSITION;
@@ -59,13 +59,13 @@ final class RecoveryStreams {
         visitor.onCheckpointLost(stream);
     }
 
-    /** The last checkpoint of any stream may be lost. Called before everything else. */
+    /** Reports a corrupt manifest: any stream may have lost its last checkpoint. Must be called first. */
     void onManifestCorrupt(String reason) {
         isManifestCorrupt = true;
         reportUnattributedCorruption(reason);
     }
 
-    /** The manifest says that the stream was dropped at this position. */
+    /** Called when the manifest records that the stream was dropped at this position. */
     void onDropInManifest(long stream, long position) {
         State state = state(stream);
         state.droppedAt = position;
@@ -73,10 +73,10 @@ final class RecoveryStreams {
     }
 
     /**
-     * The stream has a checkpoint.
+     * Passes a stream's checkpoint to the visitor.
      *
-     * @param checkpointEnd the checkpoint covers the records of the stream below this position
-     * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream of this number
+     * @param checkpointEnd the checkpoint covers the stream's records below this position
+     * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream with the same number
      */
     void onCheckpoint(long stream, long checkpointEnd, long minStamp, CheckpointReader content) {
         State state = state(stream);
@@ -85,7 +85,7 @@ final class RecoveryStreams {
         visitor.onCheckpoint(stream, content);
     }
 
-    /** The stream had a checkpoint, which is unreadable. All of its records that are in the log are visited again. */
+    /** Called when a stream's checkpoint is unreadable. All of its records in the log are then replayed. */
     void onCheckpointLost(long stream, long minStamp) {
         State state = state(stream);
         state.minStamp = minStamp;
@@ -94,7 +94,7 @@ final class RecoveryStreams {
         }
     }
 
-    /** An entry of a segment's index. The stamp is the end of the log at the time of the copy. */
+    /** Handles a segment index entry, and returns whether it is live. The stamp is the log end at copy time. */
     boolean onSegmentEntry(long stream, long stamp, long position, int type, ByteBuffer meta, int payloadBytes) {
         State state = isManifestCorrupt ? state(stream) : states.get(stream);
         // A stream that never had a checkpoint was dropped, so it has no live records here.
@@ -137,8 +137,8 @@ final class RecoveryStreams {
     }
 
     /**
-     * Records of the stream below this position are unreadable. If the checkpoint covers all of them, at most the bodies
-     * of messages are lost, and the visitor notices that no record has them.
+     * Reports unreadable records of the stream below this position. If the checkpoint covers them all, only message
+     * bodies can be lost, and the visitor detects those because it receives no record for them.
      */
     void reportCorruption(long stream, long endPosition, String reason) {
         State state = state(stream);
@@ -147,7 +147,7 @@ final class RecoveryStreams {
         }
     }
 
-    /** Reports damage that may affect any stream, also one without records here. */
+    /** Reports corruption that may affect any stream, including streams with no records in the journal. */
     void reportUnattributedCorruption(String reason) {
         LOG.error("journal corruption: {}; any replica on this node may lack records", reason);
         hasUnattributedCorruption = true;

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * A file with live records that were copied from the log, in runs of one stream each, and an index in a second file.
- * The background thread writes it. The owners of the streams decrement its counters of live records.
+ * A file of live records copied from the log, grouped into per-stream runs, with an index in a second file. Written by
+ * the background thread. Stream owners decrement its live record counters.
  */
 final class Segment {
     static final String DATA_PREFIX = "segment-";
@@ -15,7 +15,7 @@ final class Segment {
     /** Consecutive records of one stream. The count includes only live ones. */
     record Run(long stream, int start, int count) {}
 
-    /** The runs of one release, sorted by offset. */
+    /** The runs that one reclaim job added, sorted by offset. */
     private static final class Batch {
         final int[] starts;
         final long[] streams;
@@ -61,9 +61,9 @@ final class Segment {
     }
 
     /**
-     * Adds runs.
+     * Adds a batch of runs.
      *
-     * @param recordCount number of all records of these runs in the file, live or not
+     * @param recordCount the total number of records in these runs, live or not
      */
     void add(Run[] runs, int recordCount) {
         if (runs.length > 0) {
@@ -104,7 +104,7 @@ final class Segment {
         }
     }
 
-    /** The streams with runs, in ascending order. */
+    /** The streams that have runs in this segment, in ascending order. */
     long[] streams() {
         return Arrays.stream(batches)
                 .flatMapToLong(batch -> Arrays.stream(batch.streams))
@@ -117,7 +117,7 @@ final class Segment {
         isClosed = true;
     }
 
-    /** Whether at most half of the records are live. Copying these takes no more space than it frees. */
+    /** Whether at most half of the records are live, so that copying them takes no more space than it frees. */
     boolean isSparse() {
         return isClosed && 2L * liveRecords.get() <= totalRecords;
     }

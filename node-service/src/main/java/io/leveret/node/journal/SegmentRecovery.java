@@ -7,7 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the index of one segment. If the index is damaged, it reads the segment itself. */
+/** Recovers one segment from its index, or by scanning the data file if the index is corrupt. */
 final class SegmentRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
 
@@ -45,7 +45,7 @@ final class SegmentRecovery {
         return recordCount;
     }
 
-    /** Passes the entries of a run on, and returns the end of the run in the segment. */
+    /** Visits the index entries of a run, and returns the run's end offset in the segment. */
     private int visitRun(long stream, ByteBuffer payload) {
         long stamp = payload.getLong();
         int metaBytes = payload.getInt();
@@ -74,7 +74,7 @@ final class SegmentRecovery {
         return streams.onSegmentEntry(stream, stamp, position, type, meta, payloadBytes) ? 1 : 0;
     }
 
-    /** Reads the records themselves, without the index. Their stamp is in the mark before them. */
+    /** Scans the data file instead of the index. Each record takes its stamp from the preceding mark. */
     private void scan(int from, int end) throws IOException {
         LogFile data = segment.data.file();
         long base = Positions.inSegment(segment.number, 0);
@@ -83,7 +83,7 @@ final class SegmentRecovery {
         while (offset < end) {
             ByteBuffer payload = window.readRecord(data, Positions.inSegment(segment.number, offset));
             if (payload == null) {
-                // The owners notice which of their messages are in no record.
+                // Skip the corrupt range. The owners detect which of their messages have no record.
                 int next = (int) window.findNextRecord(data, base, offset + Long.BYTES, end);
                 LOG.error(
                         "journal file {} is corrupt from offset {} to {}", data.name(), offset, next < 0 ? end : next);

@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All segments. The last one is being filled. All streams share the segments, so releasing a log file takes one fsync
- * of a segment for any number of streams. Owned by the background thread, which alone writes. Any thread may find and
- * discard records.
+ * Manages all segments, and appends to the last one. Streams share the segments, so reclaiming a log file takes one
+ * segment fsync regardless of the number of streams. Only the background thread writes; records may be looked up and
+ * discarded from any thread.
  *
- * <p>Copies are valid only after a commit of the manifest: first {@link #force}, then the lengths of the segments, then
- * the commit.
+ * <p>Copies become valid only when the manifest is committed: call {@link #force}, add the segment lengths to the
+ * manifest, then commit it.
  */
 final class SegmentStore {
     private static final int ENTRY_BYTES = Integer.BYTES + Integer.BYTES + 1;
@@ -35,7 +35,7 @@ final class SegmentStore {
     private int runStart;
     private long stamp;
     private @Nullable Segment current;
-    /** A number is never reused while the node runs, because an old position must not lead to another record. */
+    /** Numbers are never reused while the node runs, so that a stale position cannot point to another record. */
     private long nextNumber = 1;
 
     SegmentStore(FileStorage storage, JournalSettings settings) {
@@ -46,12 +46,12 @@ final class SegmentStore {
 
     // ---- copying
 
-    /** Sets the stamp of the following copies: the current end of the log. */
+    /** Sets the stamp for subsequent copies to the current end of the log. */
     void startCopying(long endOfLog) {
         stamp = endOfLog;
     }
 
-    /** Copies a record and returns its new position. After an exception no part of the record was added. */
+    /** Copies a record and returns its new position. If this throws, nothing has been added. */
     long copy(long stream, int type, int metaBytes, ByteBuffer payload) throws IOException, FsyncFailedException {
         Segment segment = segmentFor(RecordFraming.HEADER_BYTES + payload.remaining());
         segment.data.flushIfDue();
@@ -108,7 +108,7 @@ final class SegmentStore {
         return segment;
     }
 
-    /** The index of very small records can be longer than they are. */
+    /** Also checks the index size, because the index of very small records can be larger than the records. */
     private boolean isFull(Segment segment, int length) {
         boolean isEmpty = segment.data.end() <= LogFileHeader.BYTES + RecordFraming.MARK_BYTES;
         return !isEmpty && Math.max(segment.data.end() + length, segment.index.end()) > segmentBytes;
@@ -154,12 +154,12 @@ final class SegmentStore {
         return List.copyOf(uncommittedSegments);
     }
 
-    /** The manifest has committed the copies, so a new batch begins. */
+    /** Called after the manifest has committed the copies. Starts a new batch. */
     void onCommitted() {
         uncommittedSegments.clear();
     }
 
-    // ---- for any thread
+    // ---- thread-safe methods
 
     @Nullable
     LogFile find(long position) {
@@ -186,13 +186,13 @@ final class SegmentStore {
         return bytes;
     }
 
-    // ---- for the background
+    // ---- background thread only
 
     void drop(Set<Long> streams) {
         segments.values().forEach(segment -> segment.drop(streams));
     }
 
-    /** The segment with the lowest share of live records, or null when none should be rewritten. */
+    /** The segment with the lowest ratio of live records, or null if none is worth rewriting. */
     @Nullable
     Segment sparsest() {
         Segment best = null;
@@ -215,7 +215,7 @@ final class SegmentStore {
 
     // ---- recovery
 
-    /** Passes the entries of the indexes on, and deletes files that the manifest does not contain. */
+    /** Replays the segment indexes, and deletes segment files that the manifest does not list. */
     void recover(Manifest manifest, RecoveryStreams streams, FileWindow window) throws IOException {
         if (manifest.isCorrupt()) {
             manifest.replaceSegments(extentsOnDisk());
@@ -229,7 +229,7 @@ final class SegmentStore {
             SegmentRecovery recovery = new SegmentRecovery(segment, streams, window);
             segment.add(recovery.run(extent), recovery.recordCount());
             segments.put(extent.number(), segment);
-            // The last segment stays open and is filled further.
+            // The last segment stays open for further copies.
             if (current != null) {
                 current.close();
             }
@@ -249,7 +249,7 @@ final class SegmentStore {
         }
     }
 
-    /** Passes the entries of the indexes on, while the journal is in use. */
+    /** Replays the segment indexes while the journal is in use. */
     void replayIndexes(Manifest manifest, RecoveryStreams streams, FileWindow window) throws IOException {
         for (Manifest.Extent extent : manifest.segments()) {
             Segment segment = segments.get(extent.number());
@@ -260,8 +260,8 @@ final class SegmentStore {
     }
 
     /**
-     * All segments in their whole length, because a damaged manifest may lack some. Copies that it never contained do no
-     * harm: their originals are in the log.
+     * Lists every segment on disk at its full length, because a corrupt manifest may omit some. Uncommitted copies are
+     * harmless, since their originals are still in the log.
      */
     private List<Manifest.Extent> extentsOnDisk() throws IOException {
         List<Manifest.Extent> extents = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Shows the owner of one stream what a restart would find of it, while the journal is in use. The background thread
- * runs it between two steps of a release, before the release is committed or after it has ended: then the owner hears
- * of every record that moves later.
+ * Replays one stream to its owner as a restart would, while the journal is in use. The background thread runs it either
+ * before a reclaim job commits or after the job has finished, so that the owner is notified of every record that moves
+ * later.
  */
 final class StreamReplayTask {
     private final long stream;
@@ -18,14 +18,14 @@ final class StreamReplayTask {
     private final RecoveryVisitor visitor;
     private final CompletableFuture<Void> completion = new CompletableFuture<>();
 
-    /** @param end the end of the log; the owner appends nothing behind it until this is done */
+    /** @param end the end of the log; the owner must not append until the replay completes */
     StreamReplayTask(long stream, long end, RecoveryVisitor visitor) {
         this.stream = stream;
         this.end = end;
         this.visitor = visitor;
     }
 
-    /** The log must be durable up to here first. */
+    /** Returns the position up to which the log must be durable before the replay runs. */
     long end() {
         return end;
     }
@@ -34,7 +34,7 @@ final class StreamReplayTask {
         return completion;
     }
 
-    /** Reads the stream, in this thread. A failure goes to the owner, and the journal continues. */
+    /** Replays the stream on the calling thread. A failure is passed to the owner, and does not affect the journal. */
     void run(Manifest manifest, SegmentStore segments, Collection<WalFile> logFiles, FileWindow window) {
         completion.completeAsync(
                 () -> {
@@ -62,7 +62,7 @@ final class StreamReplayTask {
     }
 
     private void read(WalFile file, RecoveryStreams streams, FileWindow window) throws IOException {
-        // The end of a file that is still being written belongs to the writing thread.
+        // Do not read the end of an incomplete file, which the writer thread owns.
         long limit = file.isComplete ? Math.min(file.end, end) : end;
         long position = file.start();
         while (position < limit) {

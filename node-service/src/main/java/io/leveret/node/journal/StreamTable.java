@@ -3,21 +3,21 @@ package io.leveret.node.journal;
 import java.util.Arrays;
 
 /**
- * The number of records and the last position of each stream in one log file. A hash table with open addressing over
- * plain arrays. It is updated for every record, so it remembers the slot of the last stream.
+ * Tracks the record count and last position of each stream in one log file. An open-addressing hash table over
+ * primitive arrays. It is updated for every record, so it caches the most recently used slot.
  */
 final class StreamTable {
     private static final int MIN_CAPACITY = 16;
 
     private long[] streams = new long[MIN_CAPACITY];
     private long[] lastPositions = new long[MIN_CAPACITY];
-    /** 0 means that the slot is free. */
+    /** Record count per slot. 0 marks a free slot. */
     private int[] counts = new int[MIN_CAPACITY];
 
     private int size;
     private int lastUsedSlot;
 
-    /** Counts a record. {@link Journal#NO_POSITION} as position leaves the last position unchanged. */
+    /** Counts a record. A position of {@link Journal#NO_POSITION} leaves the last position unchanged. */
     void add(long stream, long position) {
         int slot = lastUsedSlot;
         if (counts[slot] == 0 || streams[slot] != stream) {
@@ -43,7 +43,7 @@ final class StreamTable {
         return counts[slot(stream)];
     }
 
-    /** The position of the owner's last record, or {@link Journal#NO_POSITION}. */
+    /** The position of the last record that the stream's owner appended, or {@link Journal#NO_POSITION}. */
     long lastPosition(long stream) {
         int slot = slot(stream);
         return counts[slot] == 0 ? Journal.NO_POSITION : lastPositions[slot];

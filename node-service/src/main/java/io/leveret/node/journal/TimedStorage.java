@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Files whose operations have a deadline. Nothing else changes: an operation still waits until the disk answers. */
+/** Storage decorator that tracks each operation to detect disk stalls. It never aborts an operation. */
 final class TimedStorage implements FileStorage {
     private final FileStorage storage;
     private final DiskStallDetector stallDetector;

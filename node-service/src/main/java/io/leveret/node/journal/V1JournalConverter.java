@@ -11,23 +11,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies a journal of version 1 into the current format. Its records lack the header check, and its manifest has each
- * checkpoint in one piece behind the record.
+ * Converts a version 1 journal to the current format. Version 1 records have no header checksum, and its manifest
+ * stores each checkpoint as one block after the record.
  *
- * <p>Each record of log, segments and indexes keeps its position, and what is unreadable becomes a hole. So the usual
- * recovery decides later what is a torn tail and what is damage. One thread. Bound: the largest record or checkpoint.
+ * <p>Every record in the log, segments and indexes keeps its position, and unreadable ranges become holes. Normal
+ * recovery later distinguishes a torn tail from corruption. Not thread-safe. Bound: the largest record or checkpoint.
  */
 public final class V1JournalConverter {
     private static final Logger LOG = LoggerFactory.getLogger(V1JournalConverter.class);
     private static final int VERSION = 1;
     private static final int PROGRESS_LOG_INTERVAL = 16;
 
-    /** Changes what the owners of the streams have stored. The length stays. */
+    /** Converts the data stored by the stream owners, in place and without changing its length. */
     public interface PayloadConverter {
-        /** May change the payload of a record of the log. Returns its new type. */
+        /** Converts the payload of a log record in place, and returns the record's new type. */
         int convertRecord(long stream, int type, ByteBuffer payload);
 
-        /** May change the state of a checkpoint. */
+        /** Converts the state of a checkpoint in place. */
         void convertCheckpoint(long stream, ByteBuffer state);
     }
 
@@ -39,13 +39,13 @@ public final class V1JournalConverter {
         this.converter = converter;
     }
 
-    /** Whether the folder has a journal of version 1, and no file of another one. */
+    /** Whether the directory contains a version 1 journal, and no files of any other version. */
     public static boolean existsIn(Path directory) throws IOException {
         Map<String, Integer> versions = JournalVersions.read(directory);
         return Set.copyOf(versions.values()).equals(Set.of(VERSION));
     }
 
-    /** Only reads the first folder. The second one is durable when this returns. */
+    /** Converts {@code from}, which is only read, into {@code to}, which is durable when this returns. */
     public void convert(Path from, Path to) throws IOException {
         try (FileStorage source = new DiskStorage(from, 1);
                 FileStorage target = new DiskStorage(to, 1)) {
@@ -55,7 +55,7 @@ public final class V1JournalConverter {
                 if (JournalVersions.magic(name) != 0) {
                     convert(source.open(name), target.open(name));
                 } else if (WalFile.isSpare(name)) {
-                    // Its name keeps the sequence number from being used again.
+                    // Recreate it empty: its name prevents the sequence number from being reused.
                     target.open(name);
                 }
                 if (++convertedCount % PROGRESS_LOG_INTERVAL == 0) {
@@ -93,7 +93,7 @@ public final class V1JournalConverter {
         while (offset >= 0 && offset < size) {
             ByteBuffer payload = window.readRecord(from, base, offset, FileWindow.BYTES);
             if (payload == null) {
-                // A log file ends with the records of its earlier use. Marks are cheap to look for among those.
+                // A reused log file ends with stale records, among which it is cheapest to search for marks.
                 offset = isLog
                         ? window.findMark(from, base, offset, size)
                         : window.findNextRecord(from, base, offset, size);
@@ -131,7 +131,7 @@ public final class V1JournalConverter {
         out.force();
     }
 
-    /** Returns the length of the state, which is at the offset. */
+    /** Copies the checkpoint whose state is at the given offset, and returns the length of the state. */
     private int copyCheckpoint(ByteBuffer head, LogFile from, long offset, FileAppender out)
             throws IOException, FsyncFailedException {
         long stream = window.stream();

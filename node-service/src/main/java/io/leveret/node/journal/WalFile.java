@@ -1,8 +1,8 @@
 package io.leveret.node.journal;
 
 /**
- * One file of the write-ahead log. The writing thread fills it. A complete file never changes, and the background may
- * release it.
+ * One file of the write-ahead log, filled by the writer thread. Once complete it is immutable, and the background
+ * thread may reclaim it.
  */
 final class WalFile {
     static final String PREFIX = "log-";
@@ -10,11 +10,11 @@ final class WalFile {
     final long sequence;
     final LogFile file;
     final StreamTable streams;
-    /** The end of its records. Only the writing thread writes it; isComplete publishes it to other threads. */
+    /** End position of the records. Written only by the writer thread, and published through isComplete. */
     long end;
 
     volatile boolean isComplete;
-    /** A restart found unreadable records in it. */
+    /** Whether recovery found unreadable records in this file. */
     boolean isCorrupt;
 
     WalFile(long sequence, LogFile file, StreamTable streams) {
@@ -33,8 +33,8 @@ final class WalFile {
     }
 
     /**
-     * The name of a new spare file that was created while the log file of this sequence was the newest. It differs from
-     * the name that this log file gets when it becomes a spare.
+     * The name of a spare file that is created while the given sequence is the newest. It differs from
+     * {@link #spareName}, which the log file of that sequence gets when it is recycled.
      */
     static String freshName(long sequence) {
         return String.format("fresh-%016x", sequence);
@@ -44,7 +44,7 @@ final class WalFile {
         return String.format("spare-%016x", sequence);
     }
 
-    /** Whether this is the name of a log file without valid content. */
+    /** Whether the name is that of a spare file, which has no valid content. */
     static boolean isSpare(String name) {
         return name.startsWith("spare-") || name.startsWith("fresh-");
     }

@@ -11,17 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write-ahead log on disk, which holds the young records. The writing thread repeats these steps: take the waiting
- * chunks, write them, fsync once, notify the listeners. During the fsync the next group gathers.
+ * The on-disk write-ahead log, which holds the recent records. The writer thread loops: take the pending chunks, write
+ * them, fsync once, notify the listeners. The next group accumulates during the fsync.
  *
- * <p>A group is written in order, and an older file is fsynced before a newer one is written. So after a crash the log
- * holds everything up to the last fsync, and possibly some pages of the group after it. Each chunk begins with a mark
- * that holds the durable position. An unreadable record below a mark's position is damage, one above it is a torn tail.
+ * <p>A group is written in order, and an older file is fsynced before a newer one is written. After a crash, the log
+ * therefore holds everything up to the last fsync, and possibly some pages of the next group. Each chunk starts with a
+ * mark that holds the durable position. An unreadable record below that position is corruption, and one above it is a
+ * torn tail.
  */
 final class WriteAheadLog {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
-    /** The record at this position dropped a stream. */
+    /** A stream, and the position of the record that dropped it. */
     record Drop(long stream, long position) {}
 
     private final FileStorage storage;
@@ -33,12 +34,12 @@ final class WriteAheadLog {
     private final int maxGroupBytes;
 
     private @Nullable WalFile current;
-    /** The next file while it is being prepared. It is kept for another attempt after a failure. */
+    /** The next file while it is being prepared. Retained so that a failed attempt can be retried. */
     private @Nullable LogFile nextFile;
 
     private List<Chunk> group = List.of();
     private int chunksWritten;
-    /** Where the last mark of {@link #markEnd} is. */
+    /** The position of the last mark written by {@link #markEnd}. */
     private long markedEnd;
 
     private volatile long durable;
@@ -51,8 +52,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Adds the files that recovery found, and begins a new file after them. Its header declares them durable. After a kill
-     * their last records may be only in the page cache, so they are fsynced first.
+     * Registers the recovered files, and starts a new file whose header declares them durable. They are fsynced first,
+     * because after a kill their last records may exist only in the page cache.
      */
     void start(List<WalFile> recoveredFiles, long sequence, long recoveredEnd) throws IOException {
         recoveredFiles.forEach(file -> files.put(file.sequence, file));
@@ -78,12 +79,11 @@ final class WriteAheadLog {
         return spares;
     }
 
-    /** Drops in the order of the log, for the background. A drop is in this queue before its file is complete. */
+    /** Drops in log order, for the background thread. Each drop is enqueued before its file is complete. */
     ConcurrentLinkedQueue<Drop> drops() {
         return drops;
     }
 
-    /** Whether a group remains from a failed attempt. */
     boolean hasPendingGroup() {
         return !group.isEmpty();
     }
@@ -93,8 +93,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Writes and fsyncs one group. Returns false when there is none. After an exception the next call tries the same
-     * group again. No record of it has been confirmed.
+     * Writes and fsyncs one group. Returns false if nothing is pending. If it throws, none of the group's records has
+     * been confirmed, and the next call retries the same group.
      */
     boolean writeGroup() throws IOException, FsyncFailedException {
         if (group.isEmpty()) {
@@ -126,8 +126,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Nothing waits: writes a mark behind the last record, without an fsync. The next chunk begins with the same mark at
-     * the same place. Without it a restart could not tell damage in the last group from a torn tail, and would cut off
+     * Writes a mark after the last record, without an fsync, when the log is idle. The next chunk overwrites it with an
+     * identical mark. Without it, recovery could mistake corruption in the last group for a torn tail, and truncate
      * confirmed records.
      */
     void markEnd() {
@@ -143,7 +143,7 @@ final class WriteAheadLog {
             file.file.write(mark.clear(), Positions.offset(file.end));
             markedEnd = file.end;
         } catch (IOException e) {
-            // The next group reports it. Nothing depends on this mark while the node runs.
+            // The next group write reports the error. Only recovery depends on this mark.
             LOG.debug("cannot mark the end of the log", e);
         }
     }
@@ -186,7 +186,7 @@ final class WriteAheadLog {
         }
     }
 
-    /** Adds the footer. With it, recovery can tell which streams have records in a damaged range of this file. */
+    /** Writes the footer, which lets recovery determine which streams had records in a corrupt range of the file. */
     private void complete(WalFile file) throws IOException, FsyncFailedException {
         LogFooter.write(file);
         force(file.file);
@@ -194,8 +194,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * The header is fsynced before any record is written. So records behind an unreadable header prove that the header
-     * is damaged.
+     * Starts a new file. The header is fsynced before any record is written, so records after an unreadable header
+     * prove that the header is corrupt, not torn.
      */
     private WalFile startFile(long sequence, long previousEnd, long durablePosition)
             throws IOException, FsyncFailedException {
@@ -229,7 +229,6 @@ final class WriteAheadLog {
         counters.recordFsync(counters.now() - start);
     }
 
-    /** The number of complete files, for the background and for statistics. */
     int completeFileCount() {
         int count = 0;
         for (Map.Entry<Long, WalFile> entry : files.entrySet()) {

@@ -1,4 +1,4 @@
-/** The storage of a node: the shared write-ahead log, and the segments with older records. */
+/** Message storage: the write-ahead log that all queues share, and the segments that hold older records. */
 @NullMarked
 package io.leveret.node.journal;
 

@@ -9,27 +9,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
 /**
- * Hides the stack traces that libraries log for failures which are part of their protocols, unless the level is debug. The other
- * errors of the same loggers stay. Any thread.
+ * Suppresses the stack traces that libraries log for expected protocol failures, unless the level is debug. Other
+ * errors from the same loggers are unaffected. Thread-safe.
  */
 final class ExpectedExceptionFilter extends TurboFilter {
     private static final List<ExpectedFailure> EXPECTED_FAILURES = List.of(
             // The Raft leader has reached a node that is starting or stopping, and retries.
             new ExpectedFailure("org.apache.ratis.server", "ServerNotReadyException"),
-            // The Raft leader has resent entries while the first attempt still ran. The second is refused, and retried.
+            // The Raft leader resent entries while the first attempt was in progress. The resend is refused and
+            // retried.
             new ExpectedFailure("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
             // The caller has timed out, or its node is down.
             new ExpectedFailure("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
-            // The connection to a lost Raft leader was closed while a request began. That fails, like those under way.
+            // The connection to a lost Raft leader closed as a request was starting. It fails like any in-flight
+            // request.
             new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
-            // In a partition Hazelcast refuses requests from members that it has removed. They merge again later.
+            // During a partition, Hazelcast refuses requests from members that it has removed. They merge again later.
             new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),
-            // The other end of such a refusal. We deserialise no exception, so its request times out instead.
+            // The caller's side of that refusal. Exceptions are never deserialised, so the request times out instead.
             new ExpectedFailure(
                     "com.hazelcast.spi.impl.operationservice.impl.InboundResponseHandler",
                     "Resolving class java.lang.Illegal"));
 
-    /** @param exception a part of its class name or message */
+    /** @param exception a substring of the exception's class name or message */
     private record ExpectedFailure(String loggerPrefix, String exception) {}
 
     @Override

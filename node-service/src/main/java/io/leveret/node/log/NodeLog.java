@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * The log of the process, on its standard output or in a file. It is set up in code, because a file of XML would slow each
- * start down. The last lines also stay in memory, because standard output cannot be read back. Any thread.
+ * Configures logging to standard output or a file. This is done in code, because parsing an XML configuration would
+ * slow down startup. Recent lines are also kept in memory, because standard output cannot be read back. Thread-safe.
  */
 public final class NodeLog {
-    /** Names of vhosts, users and queues may contain line breaks and other control characters. These become a question mark. */
+    /** Replaces control characters with '?', because vhost, user and queue names may contain line breaks. */
     static final String PATTERN =
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %5p " + ProcessHandle.current().pid()
                     + " --- [%15.15t] %-40.40logger{39} : %replace(%m){'[\\p{Cc}\\p{Zl}\\p{Zp}]+','?'}%n"
@@ -32,15 +32,15 @@ public final class NodeLog {
             List.of("org.apache", "org.springframework", "com.hazelcast");
 
     private static final List<String> ERROR_LEVEL_LOGGERS = List.of(
-            // These repeat at length that another node is down, which the node tells in one line.
+            // These log verbosely and repeatedly that a peer is down, which the node already reports in one line.
             "org.apache.ratis.grpc.server.GrpcLogAppender",
             "org.apache.ratis.grpc.server.GrpcClientProtocolService",
             "org.apache.ratis.grpc.server.GrpcServerProtocolService",
             "com.hazelcast.internal.server.tcp.TcpServerConnection",
             "com.hazelcast.internal.server.tcp.TcpServerConnectionErrorHandler",
-            // It logs a stack trace when a node asks too early. That node logs the reason, and asks again.
+            // Logs a stack trace when a peer's request arrives too early. The peer logs the reason, and retries.
             "org.apache.ratis.grpc.server.GrpcAdminProtocolService",
-            // It warns at every start that it is switched off.
+            // Warns at every start that it is disabled.
             "com.hazelcast.spi.impl.operationexecutor.slowoperationdetector");
 
     /** About 5,000 lines. */
@@ -51,16 +51,16 @@ public final class NodeLog {
     private NodeLog() {}
 
     /**
-     * Replaces all settings of the log.
+     * Replaces the whole logging configuration.
      *
      * @param file empty for standard output
-     * @throws IllegalArgumentException when there is no such level, or the file cannot be written
+     * @throws IllegalArgumentException if the level is unknown, or the file cannot be written
      */
     public static void configure(String level, String file) {
         LoggerContext context = root().getLoggerContext();
         context.reset();
         context.addTurboFilter(new ExpectedExceptionFilter());
-        // Tomcat logs with the classes of the JDK.
+        // Tomcat uses java.util.logging.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         if (!setLevel(level)) {
@@ -78,7 +78,7 @@ public final class NodeLog {
         root().addAppender(memoryAppender(encoder));
     }
 
-    /** Returns false when there is no such level. The talkative libraries never log more than warnings. */
+    /** Sets the log level, or returns false if it is unknown. Verbose libraries stay at WARN or stricter. */
     public static boolean setLevel(String name) {
         Level level = Level.toLevel(name, null);
         if (level == null) {
@@ -94,7 +94,7 @@ public final class NodeLog {
         return first.isGreaterOrEqual(second) ? first : second;
     }
 
-    /** The last lines, without their line breaks. */
+    /** The most recent lines, without line terminators. */
     public static RecentItems<String> recentLines() {
         return RECENT_LINES;
     }
@@ -104,7 +104,7 @@ public final class NodeLog {
         return root().getAppender(RotatedFile.NAME) instanceof RotatedFile file ? file.getFile() : "<stdout>";
     }
 
-    /** Goes on in an empty file. Returns false when the log has no file. */
+    /** Switches to a new log file. Returns false if not logging to a file. */
     public static boolean rotate() throws IOException {
         if (root().getAppender(RotatedFile.NAME) instanceof RotatedFile file) {
             file.rotate();
@@ -113,7 +113,7 @@ public final class NodeLog {
         return false;
     }
 
-    /** Drops all but errors until the result is closed. */
+    /** Suppresses everything below ERROR until the result is closed. */
     public static AutoCloseable suppressNonErrors() {
         ThresholdFilter errorFilter = new ThresholdFilter();
         errorFilter.setLevel("error");

@@ -11,7 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The file of the log. Older lines move to files with the endings {@code .1} to {@code .5}. Any thread. */
+/** Log file appender that rotates to files with the suffixes {@code .1} to {@code .5}. Thread-safe. */
 final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
     static final String NAME = "file";
 
@@ -41,7 +41,7 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         return file;
     }
 
-    /** The policies of Logback take the path as a pattern, in which a percent sign would lead to another folder. */
+    /** Replaces Logback's policies, which treat the path as a pattern and so misinterpret a percent sign. */
     private static final class NumberedRollingPolicy extends RollingPolicyBase {
         private final String path;
 
@@ -65,7 +65,7 @@ final class RotatedFile extends RollingFileAppender<ILoggingEvent> {
         }
     }
 
-    /** A file that is missing or empty was moved by a tool such as logrotate, which then owns the older files. */
+    /** Rotates the file. If it is missing or empty, a tool such as logrotate has moved it, so it is only reopened. */
     void rotate() throws IOException {
         File file = new File(getFile());
         if (file.length() == 0) {

@@ -1,4 +1,4 @@
-/** The log of the process: where it goes, its level, and its last lines. */
+/** Logging: the destination, the level, and the buffer of recent lines. */
 @NullMarked
 package io.leveret.node.log;
 

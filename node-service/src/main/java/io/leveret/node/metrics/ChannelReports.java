@@ -14,7 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** The statistics of channels and of their consumers, in the form of the views. Any thread. */
+/** Converts channel and consumer statistics to API views. Thread-safe. */
 final class ChannelReports {
     private final String node;
     private final Rates rates;
@@ -120,7 +120,7 @@ final class ChannelReports {
                 channel.peerPort());
     }
 
-    /** What these channels have given to a queue and taken from it. An exchange occurs once for each channel. */
+    /** Returns these channels' publishes to a queue and deliveries from it. An exchange appears once per channel. */
     QueueTraffic traffic(List<ChannelStatistics> channels, QueueName queue) {
         List<ChannelView.Publishing> incoming = new ArrayList<>();
         List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();

@@ -2,5 +2,5 @@ package io.leveret.node.metrics;
 
 import io.leveret.model.view.MessageStats;
 
-/** The publishes of one node's clients to an exchange. */
+/** Statistics on the publishes of one node's clients to an exchange. */
 public record ExchangeReport(String vhost, String name, MessageStats stats) {}

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The publishes to exchanges, from open and from closed channels. Any thread. */
+/** Aggregates publish counts per exchange, over both open and closed channels. Thread-safe. */
 final class ExchangeReports {
     private final ConnectionRegistry connections;
     private final Rates rates;

@@ -19,9 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The statistics of this node, in the form of the views. Any thread. */
+/** Provides this node's statistics as API views. Thread-safe. */
 public final class LocalStatistics {
-    /** The exchange types, as the views list them. */
     public static final List<NamedFeature> EXCHANGE_TYPES = List.of(
             new NamedFeature("direct", "AMQP direct exchange, as per the AMQP specification", true),
             new NamedFeature("fanout", "AMQP fanout exchange, as per the AMQP specification", true),
@@ -57,12 +56,12 @@ public final class LocalStatistics {
     }
 
     /**
-     * A report with the requested parts.
+     * Builds a report with the requested sections.
      *
-     * @param ledQueues the queues that this node leads, of the requested ones
-     * @param ownerIds ids of connections; the report names those that are open here
-     * @param trafficQueue the queue whose traffic is wanted
-     * @param windows the figures whose earlier values are wanted
+     * @param ledQueues the requested queues that this node leads
+     * @param ownerIds connection ids to resolve; the report includes those that are open on this node
+     * @param trafficQueue the queue whose per-channel traffic is requested, or null
+     * @param windows the time window of historical samples for each group of metrics
      */
     public CompletionStage<NodeReport> report(
             Set<Part> sections,
@@ -75,7 +74,7 @@ public final class LocalStatistics {
                 .build(sections, ledQueues, ownerIds, trafficQueue);
     }
 
-    /** Forgets all rates and earlier values. Totals stay, because monitoring computes its own rates from them. */
+    /** Clears all rates and historical samples. Totals are kept, because monitoring systems derive rates from them. */
     public void resetHistory() {
         rates.resetHistory();
     }
@@ -85,15 +84,14 @@ public final class LocalStatistics {
         return nodeInfo;
     }
 
-    /** The last reading of all queues. */
     public QueueReportCache queueReportCache() {
         return reportCache;
     }
 
     /**
-     * The earlier values of one object.
+     * Returns the metric history of one object.
      *
-     * @param vhost counts only for a queue and an exchange
+     * @param vhost only used for queues and exchanges
      */
     public MetricHistory history(MetricHistoryView.Kind kind, String vhost, String name, Window window) {
         String objectId = switch (kind) {
@@ -104,7 +102,6 @@ public final class LocalStatistics {
         return rates.history(kind, objectId, window);
     }
 
-    /** The counts of created and deleted queues. */
     public QueueChurn queueChurn() {
         return queueChurn;
     }
@@ -114,7 +111,7 @@ public final class LocalStatistics {
         return Duration.ofNanos(clock.nanoTime() - nodeInfo.startedNanos());
     }
 
-    /** The part of the last readings in which no message of the queue waited for a consumer, from 0 to 1. */
+    /** The fraction of recent samples, from 0 to 1, in which no message in the queue was waiting for a consumer. */
     public double consumerCapacity(QueueName name, QueueStatistics queue) {
         return new QueueReports(rates).consumerCapacity(QueueReports.metricId(name), queue);
     }

@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node has kept of one object, in equal steps that end now. It asks no queue and no connection, so its cost
- * does not depend on their number. A step without readings is null, not 0. One thread.
+ * The recorded metrics of one object, in equal time steps up to now. It only reads stored samples, so its cost does not
+ * depend on the number of queues or connections. A step without samples is null, not 0. Not thread-safe.
  */
 public final class MetricHistory {
-    /** A figure that every reading of a queue or a channel has. */
+    /** A metric that is recorded for every queue and channel, even an idle one. */
     static final String UNACKED = "messages_unacknowledged";
-    /** Object and figure of the number of exchanges with publishes, which are all read together. */
+    /** Object id and metric name of the number of exchanges with publishes. All exchanges are sampled together. */
     static final String EXCHANGES = "exchanges";
 
-    /** Figures whose first readings are closer than this were first read together. */
+    /** Metrics whose first samples are closer than this count as first sampled at the same time. */
     private static final long SAME_SAMPLE_TOLERANCE_MILLIS = 1_000;
 
     private final MetricSampleStore sampleStore;
@@ -25,7 +25,7 @@ public final class MetricHistory {
     private final long now;
     private final long stepMillis;
     private final int stepCount;
-    /** Counters of messages are kept from their first message on. This figure tells how long they were 0 before. */
+    /** Message counters are only recorded once non-zero. This metric shows how long they were 0 before. */
     private final MetricSampleStore.@Nullable Sample referenceSample;
 
     MetricHistory(MetricSampleStore sampleStore, MetricHistoryView.Kind kind, String objectId, Window window) {
@@ -43,7 +43,7 @@ public final class MetricHistory {
                 : null;
     }
 
-    /** The value of a figure at the end of each step. */
+    /** Returns a gauge's value at the end of each step. */
     public List<@Nullable Double> gaugeValues(String metric) {
         MetricSampleStore.Sample sample = sampleStore.latest(objectId, metric);
         if (sample == null) {
@@ -56,7 +56,7 @@ public final class MetricHistory {
         });
     }
 
-    /** The growth of a counter per second, in each step. */
+    /** Returns a counter's rate per second in each step. */
     public List<@Nullable Double> rates(String counter) {
         MetricSampleStore.Sample sample = sampleStore.latest(objectId, counter);
         if (sample == null) {
@@ -72,7 +72,7 @@ public final class MetricHistory {
             series.markWatched(now);
             return mapSteps(Math.max(since, series.retainedSince()), sample.lastMillis(), (from, to) -> {
                 double increase = Math.max(0, series.interpolate(to) - series.interpolate(from));
-                // Nobody knows when the first messages came, so they count for their whole step.
+                // The arrival time of the first messages is unknown, so spread them over the whole step.
                 return increase * TimeUnit.SECONDS.toMillis(1) / (from < first ? stepMillis : to - from);
             });
         });
@@ -82,7 +82,7 @@ public final class MetricHistory {
         return mapSteps(now, now, (from, to) -> 0);
     }
 
-    /** Measures the part of each step that lies between two times. */
+    /** Computes a value for each step, clipped to the given time range. Steps outside the range are null. */
     private List<@Nullable Double> mapSteps(long since, long until, IntervalFunction function) {
         List<@Nullable Double> values = new ArrayList<>();
         for (long start = now - stepCount * stepMillis; start < now; start += stepMillis) {
@@ -93,7 +93,6 @@ public final class MetricHistory {
         return values;
     }
 
-    /** Gives a span of time its value. */
     private interface IntervalFunction {
         double apply(long from, long to);
     }

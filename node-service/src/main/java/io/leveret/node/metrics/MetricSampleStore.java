@@ -10,39 +10,39 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last readings of all figures, for their rates, and how they changed before. A second reading within two seconds
- * changes nothing, so two clients do not disturb each other. Any thread.
+ * Stores the latest sample and the history of every metric, from which rates are computed. Samples less than two
+ * seconds apart are ignored, so that concurrent clients do not distort each other's rates. Thread-safe.
  */
 final class MetricSampleStore {
     private static final long MIN_SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** The weight of one reading in an average. */
+    /** The weight of a new sample in the exponential moving average. */
     private static final double SMOOTHING_FACTOR = 0.3;
 
     private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long SWEEP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** Takes about 65 MB, and 115 MB when all of them change. */
+    /** This many metrics take about 65 MB, or 115 MB if all of them change. */
     private static final int MAX_METRICS = 500_000;
-    /** Takes about 24 MB, with those that are watched. */
+    /** Total capacity of all series, in data points. Takes about 24 MB, including the reserve for watched series. */
     private static final int MAX_POINTS = 1_400_000;
-    /** The further room for series that somebody watches in a chart. */
+    /** Additional capacity reserved for series that are being viewed in a chart. */
     private static final int WATCHED_RESERVE_POINTS = 100_000;
 
     private final NodeClock clock;
     private final int maxMetrics;
     private final long startNanos;
     private final ConcurrentHashMap<Key, Sample> samples = new ConcurrentHashMap<>();
-    /** The changes for which all series have room. */
+    /** The number of data points currently allocated across all series. */
     private final AtomicLong allocatedPoints = new AtomicLong();
-    /** When figures without readers were last removed. Each removal visits all figures. */
+    /** Time of the last sweep for expired metrics. Each sweep scans the whole map. */
     private final AtomicLong lastSweep;
-    /** The last time when a figure found no room, in {@link #toRelativeMillis}; -1 for never. */
+    /** When a metric was last rejected because the store was full, in {@link #toRelativeMillis}; -1 if never. */
     private volatile long lastRejectionMillis = -1;
 
     MetricSampleStore(NodeClock clock) {
         this(clock, MAX_METRICS);
     }
 
-    /** @param maxMetrics maximum number of figures; further ones have no rate */
+    /** @param maxMetrics maximum number of metrics; any beyond it have no rate */
     MetricSampleStore(NodeClock clock, int maxMetrics) {
         this.clock = clock;
         this.maxMetrics = maxMetrics;
@@ -50,16 +50,15 @@ final class MetricSampleStore {
         this.lastSweep = new AtomicLong(startNanos);
     }
 
-    /** Identifies a figure of an object. */
     private record Key(String objectId, String metric) {}
 
-    /** One reading of a figure, with those before it. */
+    /** The latest sample of a metric, with its history. */
     final class Sample {
         private final long firstNanos;
         private final long timestampNanos;
         private final long value;
         private final double perSecond;
-        /** All readings of a figure share it. Null as long as the figure has not changed. */
+        /** Shared by all samples of the metric. Null until the value first changes. */
         private final @Nullable Series series;
 
         private Sample(long timestampNanos, long value, double perSecond, @Nullable Series series) {
@@ -78,7 +77,6 @@ final class MetricSampleStore {
             return perSecond;
         }
 
-        /** The value that the figure had this long ago. */
         long valueAgo(long nanos) {
             return readHistory(existingSeries -> existingSeries.valueAt(toRelativeMillis(clock.nanoTime() - nanos)));
         }
@@ -91,7 +89,7 @@ final class MetricSampleStore {
             return toRelativeMillis(timestampNanos);
         }
 
-        /** Reads the earlier values while nobody adds one. */
+        /** Applies a function to the history while holding its lock. */
         <T> T readHistory(Function<Series, T> reader) {
             if (series == null) {
                 return reader.apply(new Series(value));
@@ -125,18 +123,18 @@ final class MetricSampleStore {
         return toRelativeMillis(clock.nanoTime());
     }
 
-    /** The last reading of a figure; null when none is kept. */
+    /** The latest sample of a metric, or null if it is not tracked. */
     @Nullable
     Sample latest(String objectId, String metric) {
         return samples.get(new Key(objectId, metric));
     }
 
-    /** Whether every figure that was read since this time has found room. */
+    /** Whether no metric has been rejected for lack of capacity since the given time. */
     boolean isCompleteSince(long millis) {
         return lastRejectionMillis < millis;
     }
 
-    /** When memory is short, series that nobody watches give way to the others. */
+    /** Chooses how a full series makes room. When memory is short, watched series take priority. */
     private Series.GrowthPolicy growthPolicy(boolean isWatched) {
         long excess = allocatedPoints.get() - MAX_POINTS;
         if (excess < (isWatched ? WATCHED_RESERVE_POINTS : 0)) {
@@ -147,7 +145,7 @@ final class MetricSampleStore {
                 : Series.GrowthPolicy.KEEP;
     }
 
-    /** The series with this value at its end. */
+    /** Appends a value, and returns the series. The series is only created once the value changes. */
     private @Nullable Series appendToSeries(
             @Nullable Series existingSeries, long previousValue, long previousSampleNanos, long now, long value) {
         if (existingSeries == null && value == previousValue) {
@@ -166,7 +164,7 @@ final class MetricSampleStore {
         return series;
     }
 
-    /** Records the value of a figure. A counter begins at 0, and another figure with the first value that is read. */
+    /** Records a metric's value. A counter's history starts at 0, and a gauge's at its first value. */
     Sample read(String objectId, String metric, long value, boolean isCounter) {
         long now = clock.nanoTime();
         return upsert(
@@ -177,7 +175,7 @@ final class MetricSampleStore {
                 last -> last.next(now, value, isCounter));
     }
 
-    /** The average of the last readings of a figure between 0 and 1. */
+    /** Records a value between 0 and 1, and returns its moving average. */
     double recordAverage(String objectId, String metric, long value) {
         long now = clock.nanoTime();
         return upsert(objectId, metric, () -> new Sample(now, value, value, null), first -> first, last -> {
@@ -190,9 +188,11 @@ final class MetricSampleStore {
     }
 
     /**
-     * @param factory the first reading of a figure
-     * @param initializer completes it, if there is room to remember it
-     * @param updater the reading after the last one
+     * Creates or updates a metric's sample.
+     *
+     * @param factory creates the first sample of a new metric
+     * @param initializer initialises that sample's history, if the store has capacity for the metric
+     * @param updater computes the next sample from the previous one
      */
     private Sample upsert(
             String objectId,
@@ -227,7 +227,7 @@ final class MetricSampleStore {
         }
     }
 
-    /** Lets each figure look as if it had always had its last value. A counter that began at 0 again would show a leap. */
+    /** Resets each history to its last value, because restarting counters at 0 would show a spike. */
     void resetHistory() {
         for (Key key : samples.keySet()) {
             samples.computeIfPresent(key, (ignoredKey, last) -> {

@@ -8,13 +8,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Facts about a node, and the sources of its figures.
+ * Static information about a node, and suppliers of its live metrics.
  *
- * @param optionalPlugins those that are enabled
- * @param isMemoryLow the memory alarm
- * @param isDiskLow the disk alarm
- * @param isDiskStalled whether the disk does not answer
- * @param bodyBytes the bodies of messages that queues have in memory
+ * @param optionalPlugins the optional plugins that are enabled
+ * @param isMemoryLow whether the memory alarm is active
+ * @param isDiskLow whether the disk alarm is active
+ * @param isDiskStalled whether the disk is stalled
+ * @param bodyBytes the total size of the message bodies that queues hold in memory
  */
 public record NodeInfo(
         String node,

@@ -13,16 +13,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The report of one node to the node that answers a client. Parts that were not requested are null.
+ * One node's statistics, sent to the node that handles an API request. Sections that were not requested are null.
  *
  * @param queues the queues that the node leads
- * @param traffic what the node's channels do with the queue, if a single one was requested
- * @param churn numbers of connections, channels and queues that were created and deleted
+ * @param traffic the traffic between the node's channels and the queue, if a single queue was requested
+ * @param churn the numbers of connections, channels and queues that were created and deleted
  * @param owners open connections that own exclusive queues, by id
- * @param memory the use of the memory, in bytes
- * @param counters counters of the process since its start
- * @param totals sums that replace the lists
- * @param faults the queues whose copy on the node is broken or has lost messages
+ * @param memory memory usage, in bytes
+ * @param counters process counters since startup
+ * @param totals sums that are sent instead of the lists
+ * @param faults the queues whose replica on the node has failed or lost messages
  * @param links null for releases before 1.2.0
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -46,12 +46,12 @@ public record NodeReport(
         @Nullable SetAsideSummary setAside,
         @Nullable LinkReport links) {
 
-    /** The same report with these queues, and with what is wrong with the node's copies of queues. */
+    /** Returns a copy with the given queue reports and replica failures. */
     public NodeReport withQueues(List<QueueReport> ledQueues, List<QueueFault> queueFaults) {
         return with(ledQueues, queueFaults.isEmpty() ? null : queueFaults, setAside, links);
     }
 
-    /** The same report with the messages that the node has set aside. */
+    /** Returns a copy with a summary of the node's set-aside messages. */
     public NodeReport with(@Nullable SetAsideSummary summary) {
         return with(queues, faults, summary, links);
     }
@@ -86,22 +86,22 @@ public record NodeReport(
                 linkReport);
     }
 
-    /** The parts that a client can request. */
+    /** The report sections that a client can request. */
     public enum Part {
         QUEUES,
         CONNECTIONS,
         CHANNELS,
-        /** The publishes of each channel by exchange. */
+        /** Each channel's publish counts per exchange. */
         DETAILS,
         EXCHANGES,
         NODE,
         /** Releases before 1.0.0 ignore this. */
         SET_ASIDE,
-        /** Sums that replace the lists of queues, connections and channels. */
+        /** Sums instead of the lists of queues, connections and channels. */
         TOTALS,
-        /** Allows a sum for each vhost to replace its queues. */
+        /** Allows one sum per vhost instead of its individual queues. */
         BY_VHOST,
-        /** Allows {@link QueueReportCache} to replace the queues. */
+        /** Allows queue reports to be served from the {@link QueueReportCache}. */
         RECENT
     }
 }

@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a {@link NodeReport}. The owner of each figure reads it, so reports are asynchronous. Any thread. */
+/** Assembles a {@link NodeReport}. Asynchronous, because each statistic is read on its owner's thread. Thread-safe. */
 final class NodeReportBuilder {
     private final NodeInfo nodeInfo;
     private final ConnectionRegistry connections;
@@ -61,11 +61,11 @@ final class NodeReportBuilder {
     }
 
     /**
-     * The report with the requested parts.
+     * Builds a report with the requested sections.
      *
-     * @param ledQueues the queues that this node leads, of the requested ones
-     * @param ownerIds ids of connections; the report names those that are open here
-     * @param trafficQueue the queue whose traffic is wanted
+     * @param ledQueues the requested queues that this node leads
+     * @param ownerIds connection ids to resolve; the report includes those that are open on this node
+     * @param trafficQueue the queue whose per-channel traffic is requested, or null
      */
     CompletionStage<NodeReport> build(
             Set<Part> sections,
@@ -134,7 +134,7 @@ final class NodeReportBuilder {
         return references;
     }
 
-    /** The first two parts of a report, while the channels are read. */
+    /** Holds the queue and connection results until the channel statistics arrive. */
     private record PartialReport(
             @Nullable List<QueueReport> queues, @Nullable List<ConnectionStatistics> connections) {}
 
@@ -162,7 +162,7 @@ final class NodeReportBuilder {
             if (handle != null) {
                 futures.add(handle.statistics()
                         .thenApply(statistics -> statistics == null ? null : queueReports.report(name, statistics))
-                        // A queue that loses its leader at this moment has no statistics.
+                        // A queue that is losing its leader has no statistics.
                         .exceptionally(failure -> null)
                         .toCompletableFuture());
             }

@@ -3,5 +3,5 @@ package io.leveret.node.metrics;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView.QueueTotals;
 
-/** The totals of one node: of the queues that it leads, and of its clients. */
+/** One node's totals, over the queues that it leads and its clients. */
 public record NodeTotals(QueueTotals queues, MessageStats stats, int connections, int channels, int consumers) {}

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** The resources that the process of a node uses. Any thread. */
+/** Reports the resource usage of the node's process. Thread-safe. */
 public final class ProcessStatistics {
     private static final List<NamedFeature> MECHANISMS = List.of(
             new NamedFeature("PLAIN", "SASL PLAIN authentication mechanism", true),
@@ -92,7 +92,7 @@ public final class ProcessStatistics {
                 ioTimes());
     }
 
-    /** Without new objects, like the memory in use: nearly all of them are garbage. */
+    /** Excludes the Eden space, which is mostly garbage, as the reported memory usage does. */
     private static long heapUsed() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool ->
@@ -123,7 +123,7 @@ public final class ProcessStatistics {
         return times;
     }
 
-    /** Adds the mean milliseconds since the start. Their "rate" is the mean since the last reading. */
+    /** Adds the mean latency since startup, in milliseconds. Its "rate" is the mean since the last sample. */
     private void putLatency(Map<String, Object> times, String name, long count, long nanos) {
         Rate recentCount = rates.recordCounter(Window.Figures.NODES, nodeInfo.node(), name + " count", count);
         Rate recentNanos = rates.recordCounter(Window.Figures.NODES, nodeInfo.node(), name + " nanos", nanos);
@@ -135,7 +135,7 @@ public final class ProcessStatistics {
         return count == 0 ? 0 : nanos / count / NANOS_PER_MILLI;
     }
 
-    /** The counters of the process since its start. Those of the disk are the same as for Prometheus. */
+    /** Process counters since startup. The disk counters match those exported to Prometheus. */
     CounterSet counters() {
         JournalStatistics journal = nodeInfo.journal().get();
         Map<String, Long> counts = systemCounters();
@@ -143,7 +143,7 @@ public final class ProcessStatistics {
         counts.put("io_write_count", journal.groups());
         counts.put("io_write_bytes", journal.writtenBytes() + journal.copiedBytes());
         counts.put("io_sync_count", journal.fsyncs());
-        // Each read and write names its offset, and there is no cache of file handles.
+        // Always 0: all I/O is positional, and there is no file handle cache.
         counts.put("io_seek_count", 0L);
         counts.put("io_reopen_count", 0L);
         counts.put("msg_store_read_count", journal.readRecords());
@@ -151,7 +151,7 @@ public final class ProcessStatistics {
         return rates.recordNodeCounters(nodeInfo.node(), counts);
     }
 
-    /** What Java and the system count, by their names in the views. */
+    /** Counters from the JVM and the operating system, keyed by their API names. */
     public static Map<String, Long> systemCounters() {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put(
@@ -164,7 +164,6 @@ public final class ProcessStatistics {
         return counts;
     }
 
-    /** The use of the process's memory, in bytes. */
     Map<String, Object> memory() {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         MemoryUsage nonHeap = ManagementFactory.getMemoryMXBean().getNonHeapMemoryUsage();
@@ -189,7 +188,7 @@ public final class ProcessStatistics {
         return memory;
     }
 
-    /** The lines {@code name: number …} of a system file. */
+    /** Parses the {@code name: number …} lines of a /proc file. */
     private static Map<String, Long> readProcFile(Path file) {
         Map<String, Long> numbers = new HashMap<>();
         try {
@@ -203,7 +202,7 @@ public final class ProcessStatistics {
                 }
             }
         } catch (IOException e) {
-            // Other systems than Linux, or missing permissions: these figures are left out.
+            // Not Linux, or no permission: omit these metrics.
         }
         return numbers;
     }

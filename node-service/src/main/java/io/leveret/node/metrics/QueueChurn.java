@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the queues that were created and deleted while this node led them, since its start. Any thread. */
+/** Counts the queues created and deleted with this node as their leader, since startup. Thread-safe. */
 public final class QueueChurn implements MetadataListener {
     private final NodeName self;
     private final LongSupplier declarationCount;
     private final LongAdder created = new LongAdder();
     private final LongAdder deleted = new LongAdder();
 
-    /** @param declarationCount number of times that clients of this node declared a queue */
+    /** @param declarationCount supplies the number of queue declarations by this node's clients */
     public QueueChurn(NodeName self, LongSupplier declarationCount) {
         this.self = self;
         this.declarationCount = declarationCount;
@@ -37,17 +37,15 @@ public final class QueueChurn implements MetadataListener {
         return placement != null && placement.isLedBy(self);
     }
 
-    /** How often clients of this node declared a queue, new or not. */
+    /** The number of queue declarations by this node's clients, including those of existing queues. */
     public long declared() {
         return declarationCount.getAsLong();
     }
 
-    /** Queues that were created with their leader here. */
     public long created() {
         return created.sum();
     }
 
-    /** Queues that were deleted while their leader was here. */
     public long deleted() {
         return deleted.sum();
     }

@@ -1,12 +1,13 @@
 package io.leveret.node.metrics;
 
 /**
- * What is wrong with the copy of a queue on the reporting node.
+ * Describes a problem with a queue's replica on the reporting node.
  *
- * @param isDown whether nobody can use the queue
- * @param isBroken whether the copy takes no part after a fault; otherwise it has lost messages by damage on disk
- * @param reason a sentence for operators
- * @param isOfPlacement whether the reporting node cannot plan the queue's mirrors; it may have no copy then
+ * @param isDown whether the queue is unavailable
+ * @param isBroken true if the replica has stopped after an error; false if it has lost messages to disk corruption
+ * @param reason an explanation for operators
+ * @param isOfPlacement whether the reporting node failed to plan the queue's mirrors, in which case it may have no
+ *     replica
  */
 public record QueueFault(
         String vhost, String name, boolean isDown, boolean isBroken, String reason, boolean isOfPlacement) {}

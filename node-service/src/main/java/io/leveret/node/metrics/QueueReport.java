@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The statistics of a queue, from its leader.
  *
- * @param idleSince time of the last use, in the format of the views; null while the queue is in use
- * @param activeConsumers ids of the consumers that receive messages now
+ * @param idleSince time of the last use, in the API's format; null while the queue is in use
+ * @param activeConsumers ids of the consumers that currently receive messages
  * @param exclusiveConsumerTag the tag of the exclusive consumer, or null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -10,15 +10,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last reading of all queues that this node leads, if these are many. Such a reading takes the time of every event
- * loop. An admin asks for one every five seconds, for its charts, and its pages take their sums and orders from that
- * one. Any thread. Bound: one report for each queue that has been used.
+ * Caches the latest reports of all queues that this node leads, if there are many, because collecting them loads every
+ * event loop. An admin refreshes the reports every five seconds for its charts, and its pages use the cache for totals
+ * and sorting. Thread-safe. Bound: one report per queue that has been used.
  */
 public final class QueueReportCache {
-    /** So many queues are read in a few milliseconds, and their figures are always fresh. */
+    /** Up to this many queues can be read in a few milliseconds, so they are never cached. */
     static final int CACHING_THRESHOLD = 1_000;
 
-    /** One reading of the admin may be late or missing. */
+    /** Long enough to tolerate one late or missed refresh by the admin. */
     static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final NodeClock clock;
@@ -30,7 +30,7 @@ public final class QueueReportCache {
 
     private record CacheEntry(long timestampNanos, List<QueueReport> queues) {}
 
-    /** Keeps those that add something to a sum, and the first of each vhost, so that it has a sum. */
+    /** Caches the reports that contribute to a total, plus the first of each vhost, so that every vhost has a total. */
     public void update(List<QueueReport> reports) {
         if (reports.size() <= CACHING_THRESHOLD) {
             cached = null;
@@ -46,7 +46,7 @@ public final class QueueReportCache {
         cached = new CacheEntry(clock.nanoTime(), List.copyOf(retained));
     }
 
-    /** What was kept; null when the queues must be read. */
+    /** Returns the cached reports, or null if there are none or they have expired. */
     public @Nullable List<QueueReport> get() {
         CacheEntry entry = cached;
         return entry == null || clock.nanoTime() - entry.timestampNanos() > MAX_AGE_NANOS ? null : entry.queues();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The statistics of queues, in the form of the views. Any thread. */
+/** Converts queue statistics to API views. Thread-safe. */
 final class QueueReports {
     private final Rates rates;
 
@@ -57,7 +57,7 @@ final class QueueReports {
     private QueueFigures queueMetrics(String id, QueueStatistics queue) {
         long messages = queue.ready() + queue.unacked();
         long bytes = queue.readyBytes() + queue.unackedBytes();
-        // Nobody counts which bodies in memory belong to unacked messages, so they count for ready messages first.
+        // In-memory bodies are not tracked by message state, so attribute them to ready messages first.
         long readyInMemory = Math.min(queue.ready(), queue.messagesInMemory());
         double capacity = consumerCapacity(id, queue);
         return new QueueFigures(

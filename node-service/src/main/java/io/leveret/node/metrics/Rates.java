@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each figure its rate, and the earlier values that a client asked for. Any thread. */
+/** Records metric values, and returns their rates with any historical samples that were requested. Thread-safe. */
 final class Rates {
     private final MetricSampleStore sampleStore;
     private final NodeClock clock;
@@ -36,7 +36,7 @@ final class Rates {
         sampleStore.resetHistory();
     }
 
-    /** The same rates, with samples for these figures. */
+    /** Returns a view of the same data that also includes historical samples for the given windows. */
     Rates withWindows(Map<Window.Figures, Window> requestedWindows) {
         return requestedWindows.isEmpty() ? this : new Rates(sampleStore, clock, requestedWindows);
     }
@@ -58,43 +58,41 @@ final class Rates {
         return new Samples(newest, intervalMillis, values);
     }
 
-    /** For a figure that only grows. A lower value belongs to a new object of the same name. */
+    /** Records a monotonic counter. A decrease means that the object was recreated under the same name. */
     Rate recordCounter(Window.Figures group, String objectId, String counter, long value) {
         MetricSampleStore.Sample sample = sampleStore.read(objectId, counter, value, true);
         return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
-    /** For a figure that can fall. */
+    /** Records a gauge, and returns its rate of change. */
     Rate recordGauge(Window.Figures group, String objectId, String metric, long value) {
         MetricSampleStore.Sample sample = sampleStore.read(objectId, metric, value, false);
         return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
-    /** Records a figure that can fall, and that only charts show. */
+    /** Records a gauge that is only used for charts. */
     void recordForChart(String objectId, String metric, long value) {
         sampleStore.read(objectId, metric, value, false);
     }
 
-    /** The earlier values of one object. */
     MetricHistory history(MetricHistoryView.Kind kind, String objectId, Window window) {
         return new MetricHistory(sampleStore, kind, objectId, window);
     }
 
-    /** The average of the last readings of a figure between 0 and 1. */
+    /** Records a value between 0 and 1, and returns its moving average. */
     double recordAverage(String objectId, String metric, long value) {
         return sampleStore.recordAverage(objectId, metric, value);
     }
 
-    /** Records a counter of messages and adds it to the counters of its object. */
+    /** Records a message counter, and adds it with its rate to {@code counts}. */
     void recordMessageCounter(Map<Counter, Count> counts, String objectId, Counter counter, long total) {
-        // Most counters of most objects stay at 0, and would take a third of the room for figures.
+        // Skip counters that are still 0. Most stay that way, and they would take up a third of the store.
         Rate rate = total == 0 && sampleStore.latest(objectId, counter.word()) == null
                 ? new Rate(0, samples(Window.Figures.MESSAGE_RATES, ageNanos -> 0))
                 : recordCounter(Window.Figures.MESSAGE_RATES, objectId, counter.word(), total);
         counts.put(counter, new Count(total, rate));
     }
 
-    /** Records counters of a node by name. */
     CounterSet recordNodeCounters(String node, Map<String, Long> totals) {
         Map<String, Count> counts = new LinkedHashMap<>();
         totals.forEach((name, total) ->

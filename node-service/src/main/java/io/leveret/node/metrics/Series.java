@@ -3,11 +3,12 @@ package io.leveret.node.metrics;
 import java.util.Arrays;
 
 /**
- * The values that a figure had. Only changes take room, so an idle object has none. The last ten minutes are right to
- * ten seconds, and the last hour to a minute. Times are milliseconds from any origin. Not thread-safe.
+ * The time series of one metric. Only changes are stored, so an idle object needs no memory. The resolution is ten
+ * seconds for the last ten minutes, and one minute for the last hour. Times are milliseconds from an arbitrary origin.
+ * Not thread-safe.
  */
 final class Series {
-    /** Room for ten minutes with a change every five seconds, and for 50 older minutes. */
+    /** Enough for ten minutes with a change every five seconds, plus 50 older minutes. */
     static final int MAX_POINTS = 192;
 
     private static final long RECENT_MILLIS = 600_000;
@@ -24,32 +25,31 @@ final class Series {
     private long[] values = EMPTY;
     private int size;
 
-    /** What a series does with its memory when it is full. */
+    /** How a full series makes room for a new data point. */
     enum GrowthPolicy {
-        /** Takes more, up to {@link #MAX_POINTS}. */
+        /** Grows, up to {@link #MAX_POINTS}. */
         GROW,
-        /** Forgets its oldest changes. */
+        /** Keeps its capacity, and drops its oldest points. */
         KEEP,
-        /** Forgets more, and gives half of it back. */
+        /** Halves its capacity, and drops the oldest points that no longer fit. */
         SHRINK
     }
 
-    /** @param initialValue the value until the first change */
+    /** @param initialValue the value before the first change */
     Series(long initialValue) {
         this.initialValue = initialValue;
     }
 
-    /** The number of changes for which memory is taken. */
     int capacity() {
         return times.length;
     }
 
-    /** Values before this time are not known any more. */
+    /** The time before which values have been discarded. */
     long retainedSince() {
         return retainedSince;
     }
 
-    /** Notes that somebody looks at a chart of the series. */
+    /** Marks the series as being viewed in a chart. */
     void markWatched(long now) {
         watchedUntil = now + RECENT_MILLIS;
     }
@@ -59,9 +59,9 @@ final class Series {
     }
 
     /**
-     * Adds a value, if it differs from the last one.
+     * Adds a value if it differs from the previous one.
      *
-     * @param previousSampleTime when the figure still had the last value
+     * @param previousSampleTime the last time at which the metric still had the previous value
      */
     void add(long previousSampleTime, long now, long value, GrowthPolicy policy) {
         long last = size == 0 ? initialValue : values[size - 1];
@@ -69,7 +69,7 @@ final class Series {
             return;
         }
         if (previousSampleTime < now && (size == 0 || times[size - 1] < previousSampleTime)) {
-            // Marks the end of a quiet time, so that a burst is not spread over it.
+            // Mark the end of the idle period, so that interpolation does not spread a burst over it.
             append(previousSampleTime, last, policy);
         }
         append(now, value, policy);
@@ -101,7 +101,7 @@ final class Series {
         }
     }
 
-    /** Drops changes that are too old, and those whose neighbours are close enough to each other. */
+    /** Drops expired points, and points whose neighbours are within the required resolution. */
     private void downsample(long now) {
         dropOldest(floorIndex(now - RETENTION_MILLIS));
         int retainedCount = 0;
@@ -130,13 +130,13 @@ final class Series {
         values = Arrays.copyOf(values, capacity);
     }
 
-    /** The value that was last read at this time. What is older than the memory counts as the oldest value known. */
+    /** Returns the value at the given time. Times before the retained history give the oldest known value. */
     long valueAt(long time) {
         int i = floorIndex(time);
         return i < 0 ? initialValue : values[i];
     }
 
-    /** The value on a straight line between two readings. With {@link #valueAt}, a steady rate would seem to jump. */
+    /** Interpolates linearly between two points. With {@link #valueAt}, a steady rate would appear to jump. */
     double interpolate(long time) {
         int i = floorIndex(time);
         if (i < 0 || i == size - 1) {
@@ -145,7 +145,7 @@ final class Series {
         return values[i] + (double) (values[i + 1] - values[i]) * (time - times[i]) / (times[i + 1] - times[i]);
     }
 
-    /** The last change up to this time; -1 when there is none. */
+    /** Returns the index of the last point at or before the given time, or -1 if there is none. */
     private int floorIndex(long time) {
         int found = Arrays.binarySearch(times, 0, size, time);
         return found >= 0 ? found : -found - 2;

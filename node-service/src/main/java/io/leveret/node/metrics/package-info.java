@@ -1,4 +1,4 @@
-/** Statistics of this node, read from the other packages. */
+/** Collects this node's statistics from the other packages. */
 @NullMarked
 package io.leveret.node.metrics;
 

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * A small file that is always replaced as a whole: temporary file, fsync, rename, fsync of the folder. After a crash it
- * contains either the old bytes or the new ones. It supports one writer at a time.
+ * A small file that is replaced atomically: write a temporary file, fsync, rename, fsync the directory. After a crash
+ * it has either the old or the new content. Supports one writer at a time.
  */
 public final class AtomicFile {
     private final Path path;
@@ -21,7 +21,6 @@ public final class AtomicFile {
         this.path = path.toAbsolutePath();
     }
 
-    /** The bytes that were written last, or empty when there are none. */
     public Optional<byte[]> read() throws IOException {
         try {
             return Optional.of(Files.readAllBytes(path));
@@ -53,7 +52,7 @@ public final class AtomicFile {
         return path.toString();
     }
 
-    /** Makes creations, renames and deletions in a folder durable. */
+    /** Makes creations, renames and deletions in a directory durable. */
     public static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

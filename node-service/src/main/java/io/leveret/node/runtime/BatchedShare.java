@@ -15,7 +15,9 @@ public final class BatchedShare {
         this.stepBytes = stepBytes;
     }
 
-    /** The underlying share. Bytes that the caller takes from it must be reported to {@link #onAcquired}. */
+    /**
+     * The underlying share. Bytes that the caller acquires from it directly must be reported to {@link #onAcquired}.
+     */
     public MessagePool.Share share() {
         return share;
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks one after the other on a thread of its own, where they may block. After a second without work the thread
- * ends, because there may be thousands of owners. Any thread may submit tasks. Those that submit must bound how many wait.
+ * Runs tasks sequentially on a dedicated thread, where they may block. The thread exits after a second of idleness,
+ * because there may be thousands of instances. Thread-safe. The queue is unbounded, so callers must limit their tasks.
  */
 public final class BlockingThread implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
@@ -16,14 +16,14 @@ public final class BlockingThread implements Executor, AutoCloseable {
 
     /**
      * @param name part of the thread's name
-     * @param errorHandler told on this thread when a task has thrown; further tasks run
+     * @param errorHandler called on the thread when a task throws; later tasks still run
      */
     public BlockingThread(String name, Consumer<Throwable> errorHandler) {
         this.errorHandler = errorHandler;
         this.pool = new ThreadPoolExecutor(
                 1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreadFactory(name));
         pool.allowCoreThreadTimeOut(true);
-        // A task that comes after the end is dropped.
+        // Drop tasks that are submitted after close.
         pool.setRejectedExecutionHandler((task, executor) -> {});
     }
 
@@ -39,7 +39,7 @@ public final class BlockingThread implements Executor, AutoCloseable {
         }
     }
 
-    /** Accepts no more tasks. Those that wait still run. Does not wait for them. */
+    /** Stops accepting tasks. Queued tasks still run, but this does not wait for them. */
     @Override
     public void close() {
         pool.shutdown();

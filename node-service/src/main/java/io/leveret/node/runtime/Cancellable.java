@@ -4,8 +4,8 @@ package io.leveret.node.runtime;
 @FunctionalInterface
 public interface Cancellable {
     /**
-     * Cancels the task. When this is called on the task's executor, the task does not start afterwards. It has no
-     * effect on a task that already ran.
+     * Cancels the task, unless it has already run. If called on the task's executor, the task is guaranteed not to
+     * start afterwards.
      */
     void cancel();
 }

@@ -5,21 +5,21 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Parts that are closed in the reverse order of their opening. Any thread. */
+/** Closes resources in the reverse order of their registration. Thread-safe. */
 public final class CloseStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CloseStack.class);
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-    /** Returns the part. */
+    /** Registers a resource, and returns it. */
     public synchronized <T extends AutoCloseable> T add(T resource) {
         resources.push(resource);
         return resource;
     }
 
-    /** Closes what was added since the last call. */
+    /** Closes all resources that were added since the last call. */
     @Override
-    @SuppressWarnings("IllegalCatch") // one part that fails to close must not keep the others open
+    @SuppressWarnings("IllegalCatch") // a failure to close one resource must not leave the others open
     public synchronized void close() {
         while (!resources.isEmpty()) {
             try {

@@ -5,14 +5,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Ends a blocking call from outside, where a library has a timeout only for each read. Any thread. Bound: one per blocked thread. */
+/**
+ * Aborts a blocking call after an overall timeout, for libraries that only offer a per-read timeout. Thread-safe.
+ * Bound: one per blocked thread.
+ */
 public final class Deadline implements AutoCloseable {
     private static final ScheduledThreadPoolExecutor TIMER = createTimer();
 
     private final Future<?> expiry;
     private volatile boolean isExpired;
 
-    /** @param abort runs on a thread that all deadlines share, unless this is closed in time */
+    /** @param abort runs on a shared timer thread unless this deadline is closed in time */
     public Deadline(Duration timeout, Runnable abort) {
         expiry = TIMER.schedule(
                 () -> {

@@ -5,9 +5,9 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The memory outside of the heap that the buffers of sockets and files share. Its size is that of the heap, or {@code
- * -XX:MaxDirectMemorySize}. When it is used up, whoever asks for more fails, also the journal. So clients get no more
- * than half of it. Any thread.
+ * Monitors the direct memory that socket and file buffers share. Its limit is {@code -XX:MaxDirectMemorySize}, or else
+ * the heap size. Once it is exhausted every allocation fails, including the journal's, so clients may only use half of
+ * it. Thread-safe.
  */
 public final class DirectMemory {
     private static final BufferPoolMXBean DIRECT_POOL =
@@ -27,15 +27,12 @@ public final class DirectMemory {
         return configured == 0 ? Runtime.getRuntime().maxMemory() : configured;
     }
 
-    /** Whether half of it is used, so that clients must do with small buffers. */
+    /** Whether more than half is in use, in which case clients must use small buffers. */
     public static boolean isScarce() {
         return DIRECT_POOL.getMemoryUsed() > MAX_BYTES / 2;
     }
 
-    /**
-     * Whether the error tells that this memory is used up. The heap may have plenty of room then, so the node can go on
-     * without what failed.
-     */
+    /** Whether the error reports exhausted direct memory. The heap may still be fine, so the node can keep running. */
     public static boolean isExhausted(Throwable error) {
         return error instanceof OutOfMemoryError
                 && error.getMessage() != null

@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents a second node from using the same data folder, in this process or another one. The operating system releases
- * the lock when the process ends.
+ * Prevents a second node from using the same data directory, in this process or another one. The operating system
+ * releases the lock when the process ends.
  */
 public final class DirectoryLock implements AutoCloseable {
     private static final String LOCK_FILE_NAME = "lock";
@@ -22,12 +22,12 @@ public final class DirectoryLock implements AutoCloseable {
     }
 
     /**
-     * Creates the folder if necessary and locks it.
+     * Creates the directory if necessary and locks it.
      *
-     * @throws IOException when another node has locked the folder
+     * @throws IOException when another node has locked the directory
      */
     public static DirectoryLock acquire(Path directory) throws IOException {
-        // The last process may have been killed between a rename and its fsync.
+        // The previous process may have been killed between a rename and its fsync.
         AtomicFile.fsyncDirectory(FileTree.createDirectories(directory));
         FileChannel channel = FileChannel.open(
                 directory.resolve(LOCK_FILE_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes and fsyncs a few bytes every second, so that a {@link DiskStallDetector} also notices a hanging disk when no queue
- * writes. The metadata may need the disk then, and Raft does not tell how long its fsyncs take.
+ * Writes and fsyncs a few bytes every second, so that a {@link DiskStallDetector} detects a stall even when no queue is
+ * writing. The metadata may still need the disk, and Raft does not expose the duration of its fsyncs.
  */
 public final class DiskProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
@@ -30,7 +30,6 @@ public final class DiskProbe implements AutoCloseable {
         this.worker = Worker.start("disk-probe", this::write, faultHandler);
     }
 
-    /** Starts to write to this file, which is created if necessary. */
     public static DiskProbe start(Path path, DiskStallDetector stallDetector, FaultHandler faultHandler)
             throws IOException {
         return new DiskProbe(path, stallDetector, faultHandler);
@@ -43,7 +42,7 @@ public final class DiskProbe implements AutoCloseable {
             file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, writeCount), 0);
             file.force(false);
         } catch (IOException e) {
-            // The disk answers. Whoever needs it reports what is wrong.
+            // An error is not a stall. The components that use the disk report their own errors.
             LOG.debug("cannot write to {}", name, e);
         } finally {
             operation.end();

@@ -11,24 +11,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the free disk space of the data folder, and raises an alarm before writes fail. The alarm blocks publishers,
- * so that consumers have space to settle messages. The limit must leave enough space for the journal to release its
- * log, which takes a few log files.
+ * Monitors the free disk space of the data directory, and raises an alarm before writes fail. The alarm blocks
+ * publishers, so that consumers have space to settle messages. The limit must leave the journal enough space to reclaim
+ * its log, which takes a few log files.
  *
- * <p>States: well, low. The state is low when less than the limit is free. It is well again when the limit and a tenth
- * more are free, so that the alarm does not flap.
+ * <p>The alarm is raised when free space falls below the limit. It clears at 10% above the limit, so that it does not
+ * flap.
  */
 public final class DiskSpaceMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Reads the free space of the disk with the data folder, in bytes. */
     @FunctionalInterface
     public interface FreeSpaceSource {
         long freeBytes() throws IOException;
     }
 
-    /** Hears of changes, on the thread of the watch. It must not block. */
+    /** Notified of alarm changes on the monitor thread. Must not block. */
     @FunctionalInterface
     public interface Listener {
         void onDiskAlarmChanged(boolean isLow, long freeBytes);
@@ -47,7 +46,6 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         this.limitBytes = limitBytes;
     }
 
-    /** Creates a watch of the disk with this folder. */
     public static DiskSpaceMonitor ofDirectory(Path directory, long limitBytes) {
         return new DiskSpaceMonitor(() -> Files.getFileStore(directory).getUsableSpace(), limitBytes);
     }
@@ -56,7 +54,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Starts to check once a second. Called once. */
+    /** Starts checking once a second. Must be called only once. */
     public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "resources",
@@ -67,7 +65,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
                 faultHandler);
     }
 
-    /** Sets the limit. It applies from the next check on, which follows at once. */
+    /** Sets the limit, and triggers a check. */
     public void setLimitBytes(long limitBytes) {
         this.limitBytes = limitBytes;
         Worker currentWorker = worker;

@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices a disk that hangs: an operation neither succeeds nor fails, and its thread waits. Whoever uses the disk tells
- * when an operation begins and ends. A thread that never uses the disk looks for operations that take too long.
+ * Detects a stalled disk, on which operations block without succeeding or failing. Callers report the start and end of
+ * each operation, and a monitor thread, which never uses the disk, checks for operations that take too long.
  *
  * <pre>
- * answers ── an operation takes longer than the deadline ──► hangs
- * answers ◄── for a fifth of the deadline no operation has taken longer than a tenth of it ── hangs
+ * healthy ── an operation takes longer than the deadline ──► stalled
+ * healthy ◄── for a fifth of the deadline, no operation has taken longer than a tenth of it ── stalled
  * </pre>
  *
- * <p>The second limit is much lower than the first, so that a very slow disk does not change the state again and again.
- * Any thread. Bound: one operation per thread that uses the disk.
+ * <p>The recovery threshold is much lower than the deadline, so that the state does not flap on a very slow disk.
+ * Thread-safe. Bound: one operation per thread that uses the disk.
  */
 public final class DiskStallDetector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallDetector.class);
@@ -28,17 +28,16 @@ public final class DiskStallDetector implements AutoCloseable {
     private static final int RECOVERY_PERIOD_DIVISOR = 5;
     private static final long NOT_YET_SEEN = -1;
 
-    /** Hears of changes, on the thread that looks. It must not block, and must not use the disk. */
+    /** Notified of state changes on the monitor thread. Must not block or use the disk. */
     @FunctionalInterface
     public interface Listener {
         void onStallChanged(boolean isStalled);
     }
 
-    /** One operation on the disk. */
     public final class Operation {
         private final String operationName;
         private final String file;
-        /** Belongs to the thread that looks. */
+        /** Accessed only by the monitor thread. */
         private long firstSeenNanos = NOT_YET_SEEN;
 
         private Operation(String operationName, String file) {
@@ -46,7 +45,7 @@ public final class DiskStallDetector implements AutoCloseable {
             this.file = file;
         }
 
-        /** The operation succeeded or failed. */
+        /** Marks the operation as finished, whether it succeeded or failed. */
         public void end() {
             inFlight.remove(this);
         }
@@ -59,13 +58,13 @@ public final class DiskStallDetector implements AutoCloseable {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean isStalled;
     private volatile @Nullable Worker worker;
-    /** The time during which this process ran. A process that was frozen must not blame the disk. */
+    /** Elapsed time, excluding pauses of the whole process, which must not be mistaken for a disk stall. */
     private long runningNanos;
 
     private long lastCheckNanos;
     private long lastSlowNanos;
 
-    /** @param deadline an operation that takes longer means that the disk hangs */
+    /** @param deadline the disk counts as stalled when an operation takes longer than this */
     public DiskStallDetector(Duration deadline, NodeClock clock) {
         this.clock = clock;
         this.deadlineNanos = deadline.toNanos();
@@ -77,7 +76,7 @@ public final class DiskStallDetector implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Starts to look, fifty times per deadline. Called once. */
+    /** Starts the monitor thread, which checks fifty times per deadline. Must be called only once. */
     public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "disk-deadline",
@@ -89,9 +88,9 @@ public final class DiskStallDetector implements AutoCloseable {
     }
 
     /**
-     * An operation begins. The caller must call {@link Operation#end} in any case.
+     * Registers the start of an operation. The caller must always call {@link Operation#end}.
      *
-     * @param operationName the operation, for the log
+     * @param operationName the name of the operation, for the log
      */
     public Operation startOperation(String operationName, String file) {
         Operation operation = new Operation(operationName, file);
@@ -99,7 +98,6 @@ public final class DiskStallDetector implements AutoCloseable {
         return operation;
     }
 
-    /** Whether the disk hangs. */
     public boolean isStalled() {
         return isStalled;
     }
@@ -123,7 +121,7 @@ public final class DiskStallDetector implements AutoCloseable {
         }
         if (!isStalled && oldest != null && oldestAgeNanos >= deadlineNanos) {
             setStalled(true);
-            // After the listeners, because the file of the log may be on the same disk.
+            // Log after notifying the listeners, because the log file may be on the stalled disk.
             LOG.error(
                     "disk is not responding: {} of {} has taken longer than {} s",
                     oldest.operationName,

@@ -44,12 +44,12 @@ public final class EventLoops implements AutoCloseable {
         });
     }
 
-    /** One core stays free for the journal and for the threads of Java. A loop without a core only adds wake-ups. */
+    /** One loop per core, minus one core for the journal and JVM threads. More would only add wake-ups. */
     public static int defaultCount() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
     }
 
-    /** The next loop in turn, for a component that lives on one loop. Any thread. */
+    /** Picks a loop in round-robin order, for a component that is bound to one loop. Thread-safe. */
     public SerialExecutor next() {
         return loops.get(Math.floorMod(nextIndex.getAndIncrement(), loops.size()));
     }
@@ -58,7 +58,6 @@ public final class EventLoops implements AutoCloseable {
         return List.copyOf(loops);
     }
 
-    /** The executor of the loop that serves this socket. */
     public SerialExecutor executorFor(Channel channel) {
         LoopExecutor executor = executors.get(channel.eventLoop());
         if (executor == null) {
@@ -67,15 +66,16 @@ public final class EventLoops implements AutoCloseable {
         return executor;
     }
 
-    /** The group that has only this loop, for a bootstrap whose socket must belong to it. */
+    /** Returns a group with only the given loop, for a bootstrap whose socket must be registered with that loop. */
     public EventLoopGroup groupOf(SerialExecutor executor) {
         return ((LoopExecutor) executor.loop()).eventLoop();
     }
 
     /**
-     * Moves a socket to another loop. Called on its present loop, while neither side of the connection sends anything.
+     * Moves a socket to another loop. Must be called on its current loop, while neither side is sending.
      *
-     * @param onMoved runs on the other loop, where the socket may be closed by then; it does not run when the loops stop
+     * @param onMoved runs on the target loop, possibly after the socket has closed; it is skipped if the loops are
+     *     stopping
      */
     public void move(Channel channel, SerialExecutor target, Runnable onMoved) {
         EventLoop loop = ((LoopExecutor) target.loop()).eventLoop();
@@ -93,7 +93,6 @@ public final class EventLoops implements AutoCloseable {
                 }));
     }
 
-    /** The Netty group, for bootstraps. */
     public MultiThreadIoEventLoopGroup group() {
         return group;
     }
@@ -106,7 +105,7 @@ public final class EventLoops implements AutoCloseable {
         return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** Runs the waiting tasks, then stops. Waits for ten seconds at most. */
+    /** Runs the pending tasks, then stops the loops. Waits at most ten seconds. */
     @Override
     public void close() {
         group.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the fault and halts the process at once, without shutdown hooks. A planned stop would take time, and the node
- * must not answer any more. The log may be on a disk that hangs, so it gets little time.
+ * Logs the error and halts the process immediately, without running shutdown hooks, because the node must stop
+ * responding. Logging has a short timeout, since the log may be on a stalled disk.
  */
 public final class FatalFaultHandler implements FaultHandler {
     /** The exit status of a node that halted itself: EX_SOFTWARE of sysexits. */

@@ -1,11 +1,11 @@
 package io.leveret.node.runtime;
 
-/** Receives broken invariants and failed fsyncs. After these a node cannot keep its promises, so it stops. */
+/** Handles errors that void the node's guarantees, such as broken invariants and failed fsyncs. */
 @FunctionalInterface
 public interface FaultHandler {
     /**
-     * Reports a fault after which this node must not answer any request. In production this logs the fault and halts
-     * the process. In tests it may return.
+     * Reports an error after which this node must not respond to any request. In production, this logs the error and
+     * halts the process. In tests it may return.
      */
     void onFatalError(String description, Throwable cause);
 }

@@ -2,12 +2,15 @@ package io.leveret.node.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Runs the work for one object, whose fault must not reach the others. A lack of memory concerns all, and passes. */
+/**
+ * Runs a task for one object so that its failure does not affect others. {@link OutOfMemoryError} is not caught,
+ * because it affects the whole JVM.
+ */
 public final class FaultIsolation {
     private FaultIsolation() {}
 
-    /** Runs the work. @return what it has thrown; null when it has completed */
-    @SuppressWarnings("IllegalCatch") // here a fault of one object ends
+    /** Runs the task, and returns what it threw, or null if it succeeded. */
+    @SuppressWarnings("IllegalCatch") // isolates the failure of one object
     public static @Nullable Throwable runCatching(Runnable task) {
         try {
             task.run();
@@ -17,7 +20,7 @@ public final class FaultIsolation {
         }
     }
 
-    /** The fault for an operator. Its message stays in the log, because it may quote a password. */
+    /** Describes a failure for an operator. The exception's message is omitted, because it may contain a password. */
     public static String describe(Throwable failure) {
         return "an unexpected error (" + failure.getClass().getSimpleName() + "): see the log";
     }

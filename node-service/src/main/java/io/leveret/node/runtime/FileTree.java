@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A file, or a folder with everything in it. */
+/** Recursive operations on files and directories. */
 public final class FileTree {
     private FileTree() {}
 
     /**
-     * Whether there is a file or folder of this name. {@link Files#exists} says no when it cannot tell, which would let
-     * an I/O error pass for missing data.
+     * Whether the path exists. Unlike {@link Files#exists}, it throws on an I/O error instead of reporting the data as
+     * missing.
      */
     public static boolean exists(Path path) throws IOException {
         return readAttributesOrNull(path) != null;
     }
 
-    /** As {@link #exists}, for a folder. */
+    /** Whether the path is a directory. Throws on an I/O error, like {@link #exists}. */
     public static boolean isDirectory(Path path) throws IOException {
         BasicFileAttributes attributes = readAttributesOrNull(path);
         return attributes != null && attributes.isDirectory();
@@ -36,7 +36,7 @@ public final class FileTree {
         }
     }
 
-    /** Creates a folder and those above it, as far as they are missing. Their names are durable when this returns. */
+    /** Creates a directory and any missing parents. The directory entries are durable when this returns. */
     public static Path createDirectories(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
         if (parent != null && !isDirectory(directory)) {
@@ -47,7 +47,7 @@ public final class FileTree {
         return directory;
     }
 
-    /** Makes everything durable, if it exists: the content of the files, and the names in the folders. */
+    /** Fsyncs all files and directories in the tree, if it exists. */
     public static void fsync(Path root) throws IOException {
         for (Path path : list(root)) {
             try (FileChannel file = FileChannel.open(path)) {
@@ -56,7 +56,7 @@ public final class FileTree {
         }
     }
 
-    /** All files and folders, each folder before its content. Empty when there is nothing of this name. */
+    /** Lists the tree, each directory before its content. Returns an empty list if the root does not exist. */
     public static List<Path> list(Path root) throws IOException {
         if (!exists(root)) {
             return List.of();
@@ -66,7 +66,6 @@ public final class FileTree {
         }
     }
 
-    /** Deletes everything, if it exists. */
     public static void delete(Path root) throws IOException {
         List<Path> paths = list(root);
         for (int i = paths.size() - 1; i >= 0; i--) {

@@ -1,45 +1,45 @@
 package io.leveret.node.runtime;
 
 /**
- * The memory plan of a node: every limit that is a part of the heap. docs/operating/alarms.md has it for operators, and
- * {@code HeapBudgetTest} checks that the shares fit into the heap together. Pure.
+ * The memory plan of a node: every limit that is defined as a fraction of the heap. docs/operating/alarms.md documents
+ * it for operators, and {@code HeapBudgetTest} checks that all budgets fit into the heap together. Deterministic.
  */
 public enum HeapBudget {
     /** {@link #DEFINITIONS} and {@link #CLIENTS} together. */
     OBJECTS(5, 8),
-    /** Queues, exchanges, bindings, users and vhosts. Also the parsed file of an import, which becomes them. */
+    /** Queues, exchanges, bindings, users and vhosts. Also covers a parsed definitions file during an import. */
     DEFINITIONS(1, 2),
     /** Connections, channels and consumers. */
     CLIENTS(1, 2),
-    /** The state for each pair of a publisher and a queue. It uses what {@link #OBJECTS} leave: see {@link #publisherStateLimit}. */
+    /** State per publisher and queue. Uses what {@link #OBJECTS} leaves free: see {@link #publisherStateLimit}. */
     PUBLISHER_STATE(1, 8),
-    /** The large policies or parameters of one kind, or the permissions of a vhost. */
+    /** The limit for each kind of large policy or parameter, and for the permissions of a vhost. */
     SETTINGS(1, 16),
     /**
-     * The bodies that queues keep in memory. In the regions of G1 a large one takes up to twice its size. A larger cache
-     * would lengthen pauses, and stay resident.
+     * Message bodies that queues cache in memory. In G1's regions, a large body takes up to twice its size. A larger
+     * cache would lengthen GC pauses, and stay resident.
      */
     QUEUED_BODIES(1, 10, 64),
-    /** The {@link MessagePool}, unless the objects leave less: see {@link #messagePoolLimit}. */
+    /** The {@link MessagePool}. Reduced when the objects take much of the heap: see {@link #messagePoolLimit}. */
     MESSAGES(1, 4),
     /** {@link #OBJECTS} and {@link #MESSAGES} together. */
     OBJECTS_AND_MESSAGES(3, 4),
     /**
-     * By default the largest body. It is in memory up to three times (received, in the journal's write buffer, in a
-     * segment's), and a leader may receive one from each node.
+     * The default maximum body size. A body is in memory up to three times (as received, in the journal's write buffer,
+     * and in a segment's), and a leader may receive one from each node.
      */
     LARGEST_BODY(1, 16),
-    /** Records that wait to be written to the journal. */
+    /** Records waiting to be written to the journal. */
     JOURNAL(1, 32, 32),
-    /** What the leaders of a node may have accepted, and one replica node has not stored yet. */
+    /** Data that this node's leaders have accepted, but a given replica node has not yet stored. */
     REPLICATION_WINDOW(1, 32, 16),
 
-    /** Publishes from other nodes that wait for admission. They belong to the {@link #MESSAGES} of their origins. */
+    /** Publishes from other nodes that await admission. They count towards {@link #MESSAGES} on their origin nodes. */
     REMOTE_PUBLISHES(1, 8, 128),
 
-    /** The largest body of a restore. The journal and the links to mirrors need room for it, too. */
+    /** The maximum body size in a restore. The journal and the links to mirrors also need memory for the body. */
     RESTORED_BODY(1, 4, 128),
-    /** What waits in direct memory for a peer that does not read. Beyond this, a link without progress is closed. */
+    /** Direct memory buffered for a peer that is not reading. Beyond this, a link without progress is closed. */
     STALLED_LINK(1, 4, 128);
 
     private final int numerator;
@@ -61,7 +61,7 @@ public enum HeapBudget {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** The share in this process. */
+    /** The size of this budget for the current process's heap. */
     public long bytes() {
         return bytesFor(heapBytes());
     }
@@ -70,22 +70,22 @@ public enum HeapBudget {
         return Math.min(maxBytes, heapBytes / denominator * numerator);
     }
 
-    /** The size of the {@link MessagePool} while definitions and clients take so much. */
+    /** The size of the {@link MessagePool}, given the memory that definitions and clients use. */
     public static long messagePoolLimit(long objectBytes, long heapBytes) {
         return Math.min(
                 MESSAGES.bytesFor(heapBytes),
                 OBJECTS_AND_MESSAGES.bytesFor(heapBytes) - Math.min(objectBytes, OBJECTS.bytesFor(heapBytes)));
     }
 
-    /** The size of {@link #PUBLISHER_STATE} for the given size of definitions and clients: at least 1/8 of its maximum. */
+    /** The limit of {@link #PUBLISHER_STATE}, given the objects' memory. At least 1/8 of its maximum. */
     public static long publisherStateLimit(long objectBytes, long heapBytes) {
         long maxLimit = PUBLISHER_STATE.bytesFor(heapBytes);
         return Math.max(maxLimit / 8, Math.min(maxLimit, OBJECTS.bytesFor(heapBytes) - objectBytes));
     }
 
     /**
-     * For {@link #DEFINITIONS} or {@link #CLIENTS}: the share while the other one takes so much. The other may be beyond
-     * its limit, as after a restart with a smaller heap. That takes no more away, so clients can always connect.
+     * The limit of {@link #DEFINITIONS} or {@link #CLIENTS}, given the usage of the other. That usage is capped at its
+     * own limit, which it may exceed after a restart with a smaller heap, so that clients can always connect.
      */
     public long limitGivenUsage(long otherBytes, long heapBytes) {
         return Math.min(bytesFor(heapBytes), OBJECTS.bytesFor(heapBytes) - Math.min(otherBytes, bytesFor(heapBytes)));

@@ -3,8 +3,8 @@ package io.leveret.node.runtime;
 import java.time.Duration;
 
 /**
- * Decides when a process shrinks its heap: soon after a load has ended, and now and then while it stays quiet, because a purge
- * frees much and costs little. Pure; {@link #onSample} is called once per period.
+ * Decides when to shrink the heap: shortly after load has ended, and periodically while the process stays idle, because
+ * a queue purge frees much memory without causing load. {@link #onSample} is called once per period. Deterministic.
  */
 final class HeapShrinkPolicy {
     static final Duration PERIOD = Duration.ofSeconds(5);
@@ -12,20 +12,20 @@ final class HeapShrinkPolicy {
     private static final int PERIODS_AFTER_LOAD = 6;
     private static final int PERIODS_BETWEEN_SHRINKS = 120;
 
-    /** A fifth of a core. */
+    /** CPU usage below which the process counts as idle: a fifth of a core. */
     private static final long IDLE_CPU_NANOS = PERIOD.toNanos() / 5;
 
-    /** A period that frees less than this part of the heap is the last one. */
+    /** Shrinking stops after a period that frees less than the heap size divided by this. */
     private static final int MIN_PROGRESS_DIVISOR = 50;
 
-    /** With many queues, statistics alone make an idle heap grow by up to this part. */
+    /** Growth up to the heap size divided by this is ignored: with many queues, statistics alone cause that much. */
     private static final int GROWTH_DIVISOR = 4;
-    /** A light, steady load makes the heap grow after every shrink. */
+    /** Limits repeated shrinks, because a light, steady load makes the heap grow again after each one. */
     private static final int MAX_REPEATS = 2;
 
     /** @param cpuNanos a running total, without the collector's CPU time */
     record Sample(long cpuNanos, long usedBytes, long committedBytes) {
-        /** Some collections lower the used heap, and some the committed heap. */
+        /** Compares the sum of used and committed heap, because some collections reduce only one of them. */
         boolean isSmallerThan(Sample other) {
             long previousBytes = other.usedBytes + other.committedBytes;
             return usedBytes + committedBytes < previousBytes - previousBytes / MIN_PROGRESS_DIVISOR;
@@ -37,12 +37,12 @@ final class HeapShrinkPolicy {
     }
 
     private Sample previous = new Sample(0, 0, 0);
-    /** Zero while the heap shrinks. */
+    /** Zero while shrinking is in progress. */
     private int periodsToWait = PERIODS_AFTER_LOAD;
 
     private int repeats;
 
-    /** Shrinking goes on while it makes progress, because G1 compacts a fragmented heap in ten or more collections. */
+    /** Returns whether to shrink next. Repeats while effective, as G1 needs ten or more collections to compact. */
     boolean onSample(Sample current) {
         if (current.cpuNanos - previous.cpuNanos >= IDLE_CPU_NANOS) {
             periodsToWait = PERIODS_AFTER_LOAD;
@@ -52,7 +52,7 @@ final class HeapShrinkPolicy {
         } else if (!current.isSmallerThan(previous)) {
             periodsToWait = PERIODS_BETWEEN_SHRINKS;
         }
-        // G1 expands the heap when collections are frequent, so the last one of a shrink can undo it.
+        // G1 expands the heap when collections are frequent, so the last collection of a shrink can undo it.
         if (periodsToWait > PERIODS_AFTER_LOAD && current.hasGrownSince(previous) && repeats < MAX_REPEATS) {
             periodsToWait = PERIODS_AFTER_LOAD;
             repeats++;

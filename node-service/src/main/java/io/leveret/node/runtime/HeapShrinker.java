@@ -12,14 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns free heap to the operating system when the process is quiet. G1 does that in its periodic collections, which are
- * concurrent, unlike {@code System.gc()}. Left on, they would cost an idle node with many queues too much CPU.
+ * Returns unused heap to the operating system when the process is idle. It temporarily enables G1's periodic
+ * collections, which are concurrent, unlike {@code System.gc()}. Leaving them on would cost too much CPU on an idle
+ * node with many queues.
  */
 public final class HeapShrinker {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);
     private static final String MAX_FREE_RATIO_OPTION = "MaxHeapFreeRatio";
     private static final String GC_INTERVAL_OPTION = "G1PeriodicGCInterval";
-    /** At least three collections fit into a period, because the first two only prepare the compaction. */
+    /** Short enough for at least three collections per period, because the first two only prepare the compaction. */
     private static final String GC_INTERVAL_MILLIS = "1000";
 
     private final HotSpotDiagnosticMXBean vmOptions =
@@ -33,7 +34,7 @@ public final class HeapShrinker {
 
     private HeapShrinker() {}
 
-    /** Once per process. It has no effect with another collector, and leaves an interval of the operator alone. */
+    /** Call once per process. Does nothing unless G1 is in use with the default periodic GC interval. */
     public static void start(FaultHandler faultHandler) {
         HeapShrinker shrinker = new HeapShrinker();
         if (Boolean.parseBoolean(shrinker.vmOptions.getVMOption("UseG1GC").getValue())
@@ -59,14 +60,14 @@ public final class HeapShrinker {
         return HeapShrinkPolicy.PERIOD.toNanos();
     }
 
-    /** Leaves out the collector and the JIT compilers, which are no load. A thread that ends can hide the load of one period. */
+    /** CPU time excluding GC and JIT threads. A thread that exits can hide one period's load. */
     private long cpuNanos() {
         return Arrays.stream(threads.getAllThreadIds())
                 .map(threads::getThreadCpuTime)
                 .sum();
     }
 
-    /** glibc keeps much of what the JIT compilers and large socket buffers have freed. */
+    /** Trims glibc's heap, which retains much of what the JIT compilers and large socket buffers have freed. */
     private static void trimNativeHeap() {
         try {
             ManagementFactory.getPlatformMBeanServer()

@@ -3,24 +3,23 @@ package io.leveret.node.runtime;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 
-/** Sets the interrupted state of the current thread. */
+/** Helpers for the interrupt status of the current thread. */
 public final class Interruption {
     private Interruption() {}
 
-    /** Whether I/O has failed only because its thread was interrupted, which also closes its file. */
+    /** Whether an I/O operation failed because its thread was interrupted, which also closes the file channel. */
     public static boolean isCausedByInterrupt(Throwable failure) {
         return failure instanceof ClosedChannelException || failure instanceof InterruptedIOException;
     }
 
     /**
-     * Restores the state after an {@link InterruptedException}, so that the owner of the thread sees it. Called where
-     * the exception is caught and not thrown again.
+     * Restores the interrupt status. Call this after catching an {@link InterruptedException} without rethrowing it.
      */
     public static void restore() {
         Thread.currentThread().interrupt();
     }
 
-    /** Runs a task of a library that would wait for something that may never come. Its waits end at once. */
+    /** Runs a library call with the interrupt status set, so that it returns instead of possibly blocking forever. */
     public static void runInterrupted(Runnable task) {
         boolean wasInterrupted = Thread.interrupted();
         Thread.currentThread().interrupt();

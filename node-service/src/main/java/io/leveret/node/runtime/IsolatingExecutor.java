@@ -4,14 +4,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the tasks of one part of the node, such as a queue, on an event loop that many parts share. A task that throws
- * has broken an invariant of this part alone: the part is told, and the loop goes on. Any thread may submit tasks.
+ * Runs the tasks of one component, such as a queue, on a shared event loop. An exception only affects that component:
+ * it is passed to an error handler, and the loop keeps running. Tasks may be submitted from any thread.
  */
 public final class IsolatingExecutor implements SerialExecutor {
     private final SerialExecutor loop;
     private final Consumer<Throwable> errorHandler;
 
-    /** @param errorHandler told of each fault, on the loop; it takes the part out of service */
+    /**
+     * @param errorHandler called on the loop for each uncaught exception; it should take the component out of service
+     */
     public IsolatingExecutor(SerialExecutor loop, Consumer<Throwable> errorHandler) {
         this.loop = loop;
         this.errorHandler = errorHandler;
@@ -22,8 +24,8 @@ public final class IsolatingExecutor implements SerialExecutor {
         return loop;
     }
 
-    /** Runs the task now. Called on the loop. */
-    @SuppressWarnings("IllegalCatch") // an executor edge: here a fault of one part ends
+    /** Runs the task immediately. Must be called on the loop. */
+    @SuppressWarnings("IllegalCatch") // executor boundary: isolates the failure of one component
     public void runIsolated(Runnable task) {
         try {
             task.run();
@@ -32,8 +34,8 @@ public final class IsolatingExecutor implements SerialExecutor {
         }
     }
 
-    /** The answer of the part, or the other one if it breaks. Called on the loop. */
-    @SuppressWarnings("IllegalCatch") // an executor edge: here a fault of one part ends
+    /** Returns the supplier's result, or the fallback if it throws. Must be called on the loop. */
+    @SuppressWarnings("IllegalCatch") // executor boundary: isolates the failure of one component
     public <T> T callIsolated(Supplier<T> supplier, T fallback) {
         try {
             return supplier.get();

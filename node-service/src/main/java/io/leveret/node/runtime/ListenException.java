@@ -3,9 +3,9 @@ package io.leveret.node.runtime;
 import io.leveret.model.Causes;
 import java.net.InetSocketAddress;
 
-/** A port cannot be opened. The message is complete. It has no cause, because a failed start prints the innermost one. */
+/** Thrown when a port cannot be opened. It has no cause, because a failed start prints only the innermost exception. */
 public final class ListenException extends IllegalStateException {
-    /** @param portName names the port, such as {@code AMQP} */
+    /** @param portName the name of the port, such as {@code AMQP} */
     public ListenException(String portName, InetSocketAddress address, Throwable failure) {
         this(
                 portName,
@@ -15,7 +15,7 @@ public final class ListenException extends IllegalStateException {
                         + address.getHostString());
     }
 
-    /** @param advice what the operator can do */
+    /** @param advice tells the operator how to fix the problem */
     public ListenException(String portName, InetSocketAddress address, Throwable failure, String advice) {
         super("cannot listen on " + portName + " port " + address.getPort() + ": " + rootCauseMessage(failure) + ". "
                 + advice);

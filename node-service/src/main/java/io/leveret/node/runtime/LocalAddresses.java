@@ -11,24 +11,22 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Finds the addresses of this machine by host name. A container has a new address after each start. So names are
- * resolved at each start, and the addresses are never stored.
+ * Resolves host names to addresses of this machine. A container gets a new address at each start, so names are resolved
+ * every time, and addresses are never stored.
  */
 public final class LocalAddresses {
-    /** The name of a container may become resolvable some seconds after its process starts. */
+    /** A container's name may only become resolvable a few seconds after its process has started. */
     private static final long RESOLVE_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
 
     private static final long RETRY_MILLIS = 500;
 
-    /** Resolves names, and knows the addresses of this machine. */
+    /** Abstracts name resolution and the local network interfaces. */
     interface Network {
-        /** Resolves a name or a literal address. */
         InetAddress[] lookUp(String host) throws UnknownHostException;
 
         /** Whether a socket can listen on this address. */
         boolean isLocal(InetAddress address);
 
-        /** Waits before the next attempt. */
         void pause() throws InterruptedException;
     }
 
@@ -40,24 +38,23 @@ public final class LocalAddresses {
         this.clock = clock;
     }
 
-    /** Uses the operating system. */
     public static LocalAddresses ofThisMachine() {
         return new LocalAddresses(new SystemNetwork(), new SystemClock());
     }
 
     /**
-     * The address of a host on this machine. If it has an IPv4 and an IPv6 address, the first one is used. Blocks for
-     * up to 20 seconds while the name does not resolve to this machine.
+     * Resolves a host to its address on this machine, preferring IPv4 over IPv6. Retries for up to 20 seconds while the
+     * name does not resolve to this machine.
      *
-     * @param host a name, or an address; an IPv6 address may be in brackets
-     * @throws UnknownHostException when no address of the host is on this machine, or when several are; the message
-     *     gives the reason
+     * @param host a name or an address; an IPv6 address may be in brackets
+     * @throws UnknownHostException if none of the host's addresses is local, or several are; the message gives the
+     *     reason
      */
     public String find(String host) throws UnknownHostException {
         return requireSingle(host, awaitLocalAddresses(host));
     }
 
-    /** As {@link #find}, but of several addresses the first counts, which is the one that a local caller gets. */
+    /** Like {@link #find}, but picks the first of several addresses, which is the one that a local client would use. */
     public String findFirst(String host) throws UnknownHostException {
         return awaitLocalAddresses(host).get(0).getHostAddress();
     }
@@ -78,7 +75,7 @@ public final class LocalAddresses {
         }
     }
 
-    /** @param local the addresses that belong to this machine */
+    /** @param local the subset of the addresses that belong to this machine */
     private record Resolution(List<InetAddress> all, List<InetAddress> local) {}
 
     private Resolution resolve(String host) {
@@ -101,8 +98,8 @@ public final class LocalAddresses {
     }
 
     /**
-     * Refuses several addresses. A container in two networks has two addresses under one name, and the other nodes can
-     * reach only one of them.
+     * Selects the single matching address. A container in two networks has two addresses under one name, and the other
+     * nodes can reach only one of them, so that is an error.
      */
     private static String requireSingle(String host, List<InetAddress> local) throws UnknownHostException {
         List<InetAddress> ipv4Addresses =

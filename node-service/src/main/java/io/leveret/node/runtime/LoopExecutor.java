@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** An event loop as a serial executor. A task that throws has broken an invariant, so the node stops. */
+/** A {@link SerialExecutor} backed by an event loop. An uncaught exception is a bug, and halts the node. */
 final class LoopExecutor implements SerialExecutor {
     private final EventLoop loop;
     private final FaultHandler faultHandler;
     /** Accessed on the loop only. Bound: the number of components that request a call at the end of the batch. */
     private final ArrayDeque<Runnable> endOfBatchTasks = new ArrayDeque<>();
 
-    /** The tasks for each other executor from this batch. Accessed on the loop only. Bound: the work of one batch. */
+    /** This batch's tasks for other executors, by target. Accessed on the loop only. Bound: the work of one batch. */
     private final Map<SerialExecutor, ArrayList<Runnable>> pendingHandOvers = new IdentityHashMap<>();
 
     private final Runnable endBatchTask = this::endBatch;
@@ -47,8 +47,8 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     /**
-     * The loops of a group stop one after the other. A running loop may still send tasks to a stopped one, and these
-     * are dropped, like those that the last tasks of a stopping loop submit.
+     * Drops a task that is rejected during shutdown. The loops stop one after another, so a running loop may still
+     * submit tasks to a stopped one, and a stopping loop's last tasks may submit more.
      */
     private void rethrowUnlessStopping(RejectedExecutionException rejected) {
         if (!loop.isShuttingDown()) {
@@ -89,7 +89,7 @@ final class LoopExecutor implements SerialExecutor {
     }
 
     private void endBatch() {
-        // Tasks that were added in the meantime belong to this batch, because the earlier ones caused them.
+        // Tasks added while draining belong to this batch, because its earlier tasks caused them.
         for (Runnable task = endOfBatchTasks.poll(); task != null; task = endOfBatchTasks.poll()) {
             runGuarded(task);
         }
@@ -107,7 +107,7 @@ final class LoopExecutor implements SerialExecutor {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // the last place to report an unexpected exception
+    @SuppressWarnings("IllegalCatch") // last-resort handler for unexpected exceptions
     private void runGuarded(Runnable task) {
         try {
             task.run();

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the memory of the process and the free heap after a collection, and raises an alarm. The alarm blocks
+ * Monitors the process's memory and the free heap after a collection, and raises the memory alarm. The alarm blocks
  * publishers, so that consumers have memory to settle messages.
  *
- * <p>States: well, high. The state is high when the process uses more than the limit, or when a collection leaves less
- * than a fifth of the heap free. Unused parts of the heap do not count, because they are returned only in quiet times.
+ * <p>The alarm is active when the process uses more than the limit, or when a collection leaves less than a fifth of
+ * the heap free. Unused heap does not count, because it is only returned to the operating system when the node is idle.
  *
- * <p>The default limit is two fifths of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An
- * explicit limit is used as it is.
+ * <p>The default limit is 40% of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An
+ * explicit limit is not adjusted.
  */
 public final class MemoryMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryMonitor.class);
@@ -23,15 +23,15 @@ public final class MemoryMonitor implements AutoCloseable {
     private static final double DEFAULT_FRACTION = 0.4;
     /** The default limit never exceeds this fraction of the memory. */
     private static final double MAX_DEFAULT_FRACTION = 0.8;
-    /** The memory for classes, compiled code, threads and socket buffers. */
+    /** Allowance for classes, compiled code, threads and socket buffers. */
     private static final long NON_HEAP_BYTES = 256L << 20;
     /**
-     * Blocked publishers allocate nothing, so no collection would run by itself. The watch runs one after this number
-     * of checks.
+     * Forces a collection after this many checks over the limit, because blocked publishers allocate too little to
+     * trigger one.
      */
     private static final int CHECKS_PER_COLLECTION = 10;
 
-    /** Hears of changes, on the thread of the watch. It must not block. */
+    /** Notified of alarm changes on the monitor thread. Must not block. */
     @FunctionalInterface
     public interface Listener {
         void onMemoryAlarmChanged(boolean isHigh);
@@ -43,12 +43,11 @@ public final class MemoryMonitor implements AutoCloseable {
     private volatile long limitBytes;
     private volatile long usedBytes;
     private volatile boolean isHigh;
-    /** Number of checks since the memory was found to be high. Only the thread of the watch accesses it. */
+    /** Consecutive checks that found the memory high. Accessed only by the monitor thread. */
     private int consecutiveHighChecks;
 
     private volatile @Nullable Worker worker;
 
-    /** Creates a watch of this process. */
     public MemoryMonitor() {
         this(new ProcessMemory());
     }
@@ -65,7 +64,7 @@ public final class MemoryMonitor implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Starts to check twice a second. Called once. */
+    /** Starts checking twice a second. Must be called only once. */
     public void start(FaultHandler faultHandler) {
         worker = Worker.start(
                 "memory",
@@ -76,9 +75,7 @@ public final class MemoryMonitor implements AutoCloseable {
                 faultHandler);
     }
 
-    /**
-     * Sets the limit as a fraction of the machine's memory. It applies from the next check on, which follows at once.
-     */
+    /** Sets the limit as a fraction of the machine's memory, and triggers a check. */
     public void setFraction(double fraction) {
         setLimitBytes((long) (physicalBytes * fraction));
     }
@@ -109,7 +106,6 @@ public final class MemoryMonitor implements AutoCloseable {
         return isHigh;
     }
 
-    /** Checks the memory. */
     void check() {
         boolean isNowHigh = evaluateAlarm();
         if (isNowHigh != isHigh) {

@@ -1,22 +1,19 @@
 package io.leveret.node.runtime;
 
-/** The memory of a process at this moment. All sizes are in bytes. */
+/** The current memory usage of a process. All sizes are in bytes. */
 interface MemoryReadings {
     /** The memory of the machine, or the limit of the container if that is lower. */
     long physicalBytes();
 
-    /** The size that the heap can grow to. */
     long maxHeapBytes();
 
-    /** The memory that the process uses. */
     long usedBytes();
 
-    /** The part of the used memory that holds old objects. A collection frees at most this much. */
+    /** The memory occupied by old-generation objects, which is the most that a collection can free. */
     long oldGenBytes();
 
-    /** Whether old objects nearly fill the heap. Only {@link #collect} shows how many of them are garbage. */
+    /** Whether the old generation nearly fills the heap. Only {@link #collect} reveals how much is garbage. */
     boolean isHeapFull();
 
-    /** Runs the garbage collector. */
     void collect();
 }

@@ -9,51 +9,53 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory for all messages in transit on a node. A holder draws on it before it reads a message. Whoever is stuck leaves
- * room for the others:
+ * The memory budget for all messages in transit on a node. A holder acquires memory before it reads a message. These
+ * rules keep a stuck holder from starving the others:
  *
  * <ul>
- *   <li>A {@link Use} may have only a part of what the other uses leave.
- *   <li>Half of that is kept for holders that hold nothing, and a holder gets at most as much as it leaves free.
- *   <li>A holder with nothing always gets a small message. For any other that does not fit, each use has one
- *       <em>overdraft</em>, which goes to the claim that has waited longest. So every size passes.
+ * <li>Each {@link Use} is limited to a fraction of what the other uses leave free.
+ * <li>Half of that limit is reserved for holders that hold nothing, and a holder may acquire at most as much as it
+ *     leaves free.
+ * <li>A holder that holds nothing is always granted a small message. For larger messages that do not fit, each use has
+ *     one <em>overdraft</em>, which goes to the longest-waiting claim. A message of any size is therefore eventually
+ *     admitted.
  * </ul>
  *
- * <p>Any thread. Bound: the pool, one message for each use, and a small one for each holder.
+ * <p>Thread-safe. Bound: the pool, one message per use, and one small message per holder.
  */
 public final class MessagePool {
-    /** A message of this size may arrive in one read of a socket, so it cannot be made to wait. */
+    /** A message up to this size may arrive in a single socket read, so it cannot be made to wait. */
     public static final int SMALL_BYTES = 64 << 10;
 
-    /** More in flight makes no holder faster. */
+    /** Maximum memory per holder. More data in flight would not increase throughput. */
     private static final long MAX_IN_FLIGHT_BYTES = 32L << 20;
 
-    /** Each use has this part of the pool, however much the others hold. They cannot take it. */
+    /** Each use is guaranteed the pool size divided by this, regardless of what the other uses hold. */
     private static final int GUARANTEED_DIVISOR = 24;
 
-    /** In a crowded pool a holder may still have this part of what is free, so that small messages go in batches. */
+    /** In a nearly full pool, a holder still gets the free memory divided by this, to batch small messages. */
     private static final int CONGESTED_DIVISOR = 256;
 
     private static final Use[] USES = Use.values();
     private static final Holder NO_OP_HOLDER = () -> {};
 
-    /** What memory is taken for. */
+    /** The purposes for which memory is acquired. */
     public enum Use {
-        /** From clients, until their queues answer. They get less, because a leader takes them from every node. */
+        /** Client publishes, until their queues respond. A small share, as a leader receives from every node. */
         PUBLISHES(4),
-        /** The copies of publishes to many queues. The event loops serve all publishes in order, so more would only delay others. */
+        /** Fan-out copies of publishes. Capped, because they are processed in order and would delay others. */
         COPIES(8, 4L << 20),
         /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
         STALLED(8, 32L << 20),
         TRANSACTIONS(2),
-        /** To consumers, from before a body is read until the socket has accepted it. */
+        /** Deliveries to consumers, from before the body is read until the socket has accepted it. */
         DELIVERIES(2),
-        /** Dead letters and delayed messages, until their targets have them. */
+        /** Dead letters and delayed messages, until their target queues have accepted them. */
         DEAD_LETTERS(4),
         BRIDGES(2),
         /** Moves, restores, and the replication links of passive vhosts. */
         JOBS(2),
-        /** To the control API, with their responses. */
+        /** Control API requests and their responses. */
         REQUESTS(2);
 
         private final int divisor;
@@ -69,31 +71,31 @@ public final class MessagePool {
         }
     }
 
-    /** Is called on any thread while the pool is locked, so it may only hand work over. */
+    /** Callbacks of a share's owner. Called on arbitrary threads under the pool lock: only schedule work. */
     public interface Holder {
-        /** The bytes that were last refused fit now. They are not reserved. */
+        /** Called when the bytes that were last refused would now fit. They are not reserved. */
         void onCapacityAvailable();
 
-        /** It holds nothing, and must wait for others to release memory (true), or no longer. */
+        /** Called when the holder starts or stops starving, that is, waiting while it holds nothing. */
         default void onStarvationChanged(boolean isStarved) {}
     }
 
     private static final class Account {
-        /** The waiting shares by their wait numbers, which is the order of arrival. */
+        /** The waiting shares, keyed by wait number, in order of arrival. */
         private final NavigableMap<Long, Share> waiters = new TreeMap<>();
 
-        /** Without the overdraft, which must not stop the other holders. */
+        /** Bytes in use. Excludes the overdraft, which must not block the other holders. */
         private long usedBytes;
 
-        /** Those with a {@link Holder}. */
+        /** The number of shares that have a {@link Holder}. */
         private int holderCount;
 
         private @Nullable Share overdrawnShare;
 
-        /** A lower bound of what the waiters that hold nothing want. */
+        /** A lower bound on the bytes requested by waiters that hold nothing. */
         private long minFirstBytes = Long.MAX_VALUE;
 
-        /** A lower bound of what the other waiters would hold after a grant. */
+        /** A lower bound on the bytes that any other waiter would hold after a grant. */
         private long minTotalBytes = Long.MAX_VALUE;
 
         /** False only if no waiter is eligible for the overdraft. */
@@ -130,7 +132,7 @@ public final class MessagePool {
     private long waitCount;
     private volatile boolean isPublishLimitExceeded;
 
-    /** @param poolSize may change; it is asked while the pool is locked */
+    /** @param poolSize supplies the pool size, which may change; it is called with the pool locked */
     public MessagePool(LongSupplier poolSize) {
         this.poolSize = poolSize;
     }
@@ -139,7 +141,7 @@ public final class MessagePool {
         return accounts.computeIfAbsent(use, key -> new Account());
     }
 
-    /** A share for a holder that polls, or waits only with {@link Share#claim}. It need not be closed once it is empty. */
+    /** Creates a share for polling or for {@link Share#claim} only. It need not be closed once it is empty. */
     public synchronized Share share(Use use) {
         return new Share(use, NO_OP_HOLDER);
     }
@@ -149,7 +151,7 @@ public final class MessagePool {
         return new Share(use, holder);
     }
 
-    /** What all holders of this use may have now. */
+    /** The current limit for all holders of this use together. */
     public synchronized long limit(Use use) {
         long size = poolSize.getAsLong();
         long guaranteedBytes = size / GUARANTEED_DIVISOR;
@@ -179,7 +181,7 @@ public final class MessagePool {
         return !account(use).waiters.isEmpty();
     }
 
-    /** A number that identifies the longest current wait for one of these uses; 0 if nobody waits. */
+    /** The wait number of the longest-waiting share among the given uses, or 0 if none is waiting. */
     public synchronized long oldestWait(Set<Use> uses) {
         return uses.stream()
                 .filter(this::hasWaiters)
@@ -188,7 +190,7 @@ public final class MessagePool {
                 .orElse(0);
     }
 
-    /** Wakes the waiters of a use that fit, oldest first. Stops as soon as the bounds of its account rule out the rest. */
+    /** Wakes the waiters whose requests fit, oldest first, until the account's lower bounds rule out the rest. */
     private void wakeWaiters(Use use) {
         Account account = account(use);
         long lastWaitNumber = waitCount;
@@ -204,12 +206,12 @@ public final class MessagePool {
         }
     }
 
-    /** What a share can expect to get while all are busy. */
+    /** The fair share of one holder when all holders are busy. */
     public synchronized long fairShareBytes(Use use) {
         return Math.min(MAX_IN_FLIGHT_BYTES, limit(use) / 2 / (account(use).holderCount + 1));
     }
 
-    /** Whether clients must slow down. It takes no lock, because it is asked for each publish. */
+    /** Whether publishers must be throttled. Lock-free, because it is called for every publish. */
     public boolean isPublishLimitExceeded() {
         return isPublishLimitExceeded;
     }
@@ -223,7 +225,7 @@ public final class MessagePool {
         return account.usedBytes + (account.overdrawnShare == null ? 0 : account.overdrawnShare.overdraft);
     }
 
-    /** The part of one holder. */
+    /** One holder's allocation from the pool. */
     public final class Share implements AutoCloseable {
         private final Use use;
         private final Account account;
@@ -249,7 +251,9 @@ public final class MessagePool {
             }
         }
 
-        /** As {@link #fits}. After false, {@link Holder#onCapacityAvailable} follows when the bytes fit. */
+        /**
+         * Like {@link #fits}, but if it returns false, {@link Holder#onCapacityAvailable} is called once the bytes fit.
+         */
         public boolean checkCapacity(long bytes) {
             synchronized (MessagePool.this) {
                 boolean fits = fits(bytes);
@@ -258,7 +262,7 @@ public final class MessagePool {
             }
         }
 
-        /** Takes the bytes if {@link #checkCapacity}. */
+        /** Acquires the bytes if {@link #checkCapacity} returns true. */
         public boolean tryAcquire(long bytes) {
             synchronized (MessagePool.this) {
                 boolean fits = checkCapacity(bytes);
@@ -270,9 +274,10 @@ public final class MessagePool {
         }
 
         /**
-         * Takes the bytes now, or as soon as they fit. A claim may get the overdraft also while its holder has other bytes.
+         * Acquires the bytes now and returns true, or else as soon as they fit. A claim is eligible for the overdraft
+         * even if its holder already holds other bytes.
          *
-         * @param onGranted runs like a method of {@link Holder} when they are taken, unless the answer is true
+         * @param onGranted called once a deferred claim is granted, under the same rules as a {@link Holder} callback
          */
         public boolean claim(long bytes, Runnable onGranted) {
             synchronized (MessagePool.this) {
@@ -283,7 +288,7 @@ public final class MessagePool {
             }
         }
 
-        /** Ends the wait of a claim. @return false if it was granted before */
+        /** Cancels a pending claim. Returns false if it was already granted. */
         public boolean cancelClaim() {
             synchronized (MessagePool.this) {
                 boolean wasWaiting = grantCallback != null;
@@ -294,9 +299,9 @@ public final class MessagePool {
         }
 
         /**
-         * For a holder that cannot wait, and so may have all that its use has left.
+         * Acquires the bytes without waiting. Because the holder cannot wait, it may use everything its use has left.
          *
-         * @param mayExceedAlone whether it may have more while no other holder of its use has anything
+         * @param mayExceedAlone whether it may exceed the limit while no other holder of its use holds anything
          */
         public boolean acquireOrRefuse(long bytes, boolean mayExceedAlone) {
             synchronized (MessagePool.this) {
@@ -310,7 +315,7 @@ public final class MessagePool {
             }
         }
 
-        /** Counts bytes that are in memory already, whether they fit or not. */
+        /** Accounts for bytes that are already in memory, whether or not they fit. */
         public void forceAcquire(long bytes) {
             synchronized (MessagePool.this) {
                 if (isClosed) {
@@ -340,7 +345,7 @@ public final class MessagePool {
                 for (Use use : USES) {
                     wakeWaiters(use);
                 }
-                wake(); // a small message fits once this share is empty, whatever the bounds
+                wake(); // an empty share can always take a small message, regardless of the bounds
             }
         }
 
@@ -356,7 +361,7 @@ public final class MessagePool {
             }
         }
 
-        /** Releases all that it holds, and takes nothing any more. */
+        /** Releases all held memory. Later acquisitions have no effect. */
         @Override
         public void close() {
             synchronized (MessagePool.this) {
@@ -389,7 +394,7 @@ public final class MessagePool {
             return (heldBytes == 0 || grantCallback != null) && account.overdrawnShare == null;
         }
 
-        /** @param bytes 0: it waits no more */
+        /** Registers the share as waiting for the given number of bytes, or unregisters it for 0. */
         private void setRequestedBytes(long bytes) {
             if (bytes > 0 && requestedBytes == 0) {
                 waitNumber = ++waitCount;

@@ -20,7 +20,6 @@ public final class NamedThreadFactory implements ThreadFactory {
         return newDaemonThread("leveret-" + name + "-" + count.incrementAndGet(), task);
     }
 
-    /** Runs the task on a thread of this name when the process is told to end. */
     public static void addShutdownHook(String name, Runnable task) {
         Runtime.getRuntime().addShutdownHook(newDaemonThread("leveret-" + name, task));
     }

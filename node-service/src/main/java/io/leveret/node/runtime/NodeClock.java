@@ -1,8 +1,8 @@
 package io.leveret.node.runtime;
 
-/** The two clocks of a node. No message is lost because of a wrong clock. */
+/** A node's monotonic clock and wall clock. An incorrect clock never causes message loss. */
 public interface NodeClock {
-    /** Monotonic time in nanoseconds, for time-outs. */
+    /** Monotonic time in nanoseconds, for timeouts. */
     long nanoTime();
 
     /** Wall-clock time in milliseconds since 1970, for display and for the expiry of messages. */

@@ -1,6 +1,6 @@
 package io.leveret.node.runtime;
 
-/** Sleeps on a thread that may block: the start, the stop, or a request of the control API. ArchitectureTest names the callers. */
+/** Sleeps during startup, shutdown or a control API request. ArchitectureTest restricts the callers. */
 public final class Pause {
     private Pause() {}
 

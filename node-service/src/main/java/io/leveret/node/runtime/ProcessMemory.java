@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The memory of this process, according to Linux and the virtual machine. */
+/** Reads this process's memory usage from Linux and the JVM. */
 final class ProcessMemory implements MemoryReadings {
-    /** bin/run-node has G1 collect old objects well before this. */
+    /** bin/run-node configures G1 to collect the old generation well below this ratio. */
     private static final double HEAP_FULL_RATIO = 0.8;
 
     private static final Path PROC_STATUS = Path.of("/proc/self/status");
@@ -33,10 +33,10 @@ final class ProcessMemory implements MemoryReadings {
             .findFirst()
             .orElse(null);
 
-    /** Set if the collector has no generations, like ZGC before Java 23 and Shenandoah. */
+    /** Non-null if the collector is not generational, like Shenandoah, or ZGC before Java 23. */
     private final @Nullable MemoryPoolMXBean singleHeapPool = heapPools.size() == 1 ? heapPools.get(0) : null;
 
-    /** The virtual machine supports both versions of control groups. */
+    /** The JVM takes both cgroup v1 and v2 limits into account. */
     @Override
     public long physicalBytes() {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize();
@@ -47,10 +47,7 @@ final class ProcessMemory implements MemoryReadings {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /**
-     * The resident memory, without the unused parts of the heap. New objects count as unused, because nearly all of
-     * them are garbage.
-     */
+    /** Resident memory, minus unused heap. The young generation counts as unused, because it is mostly garbage. */
     @Override
     public long usedBytes() {
         long unusedHeapBytes = 0;
@@ -91,7 +88,7 @@ final class ProcessMemory implements MemoryReadings {
         return usage != null && usage.getMax() > 0 && usage.getUsed() > HEAP_FULL_RATIO * usage.getMax();
     }
 
-    /** Without generations, the old objects are those that the last collection left. */
+    /** For a non-generational collector, the objects that survived the last collection count as old. */
     private @Nullable MemoryUsage oldGenUsage() {
         if (singleHeapPool != null) {
             return singleHeapPool.getCollectionUsage();
@@ -109,16 +106,15 @@ final class ProcessMemory implements MemoryReadings {
         try {
             String status = Files.readString(PROC_STATUS, StandardCharsets.ISO_8859_1);
             long resident = statusBytes(status, "VmRSS:");
-            // The heap of ZGC is shared memory. Without generations it is mapped three times, and Linux counts each
-            // mapping.
+            // ZGC's heap is shared memory. Non-generational ZGC maps it three times, and Linux counts each mapping.
             long overcounted = Math.max(0, statusBytes(status, "RssShmem:") - heapBytes);
             return resident > 0 ? resident - overcounted : heapBytes;
         } catch (IOException | NumberFormatException e) {
-            return heapBytes; // other systems than Linux have no such file
+            return heapBytes; // the file only exists on Linux
         }
     }
 
-    /** 0 if the field is missing. */
+    /** Parses a field of /proc/self/status, in bytes. Returns 0 if it is missing. */
     private static long statusBytes(String status, String field) {
         int index = status.indexOf(field);
         return index < 0

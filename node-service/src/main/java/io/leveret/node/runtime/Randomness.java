@@ -1,13 +1,12 @@
 package io.leveret.node.runtime;
 
-/** The source of random values in a node. Any thread. */
+/** The source of random values in a node. Thread-safe. */
 public interface Randomness {
-    /** Fills the array with random bytes. */
     void fill(byte[] bytes);
 
     long nextLong();
 
-    /** @return a number in [0, bound) */
+    /** Returns a number in [0, bound). */
     default long nextLongBelow(long bound) {
         return Math.floorMod(nextLong(), bound);
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The newest items of a stream, numbered from 0, for readers that come and go. A writer never waits for a slow reader:
- * that reader learns how much it has missed. Any thread. Bound: the sum of the items' weights.
+ * A bounded buffer of the most recent items of a stream, with sequence numbers from 0. Writers never wait: a slow
+ * reader is instead given the number of items it missed. Thread-safe. Bound: the total weight of the items.
  */
 public final class RecentItems<T> {
     private final long maxWeight;
@@ -21,10 +21,10 @@ public final class RecentItems<T> {
     }
 
     /**
-     * Items up to the newest one.
+     * A range of items that ends with the newest one.
      *
-     * @param missed how many of the wanted items are not kept any more
-     * @param next the number of the item that comes after these
+     * @param missed the number of requested items that have already been dropped
+     * @param next the sequence number of the next item
      */
     public record Slice<T>(List<T> items, long missed, long next) {}
 
@@ -38,7 +38,7 @@ public final class RecentItems<T> {
         }
     }
 
-    /** The items from this number on. */
+    /** Returns the items from the given sequence number onwards. */
     public synchronized Slice<T> readFrom(long sequence) {
         long firstSequence = nextSequence - items.size();
         return new Slice<>(
@@ -47,7 +47,6 @@ public final class RecentItems<T> {
                 nextSequence);
     }
 
-    /** At most so many of the newest items. */
     public synchronized Slice<T> readLast(long count) {
         return readFrom(Math.max(0, nextSequence - count));
     }

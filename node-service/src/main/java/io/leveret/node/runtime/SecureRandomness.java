@@ -2,7 +2,7 @@ package io.leveret.node.runtime;
 
 import java.security.SecureRandom;
 
-/** Random values that nobody can predict, for nonces and ids. */
+/** Cryptographically secure random values, for nonces and ids. */
 public final class SecureRandomness implements Randomness {
     private final SecureRandom random = new SecureRandom();
 

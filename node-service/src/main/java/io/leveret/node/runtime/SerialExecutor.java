@@ -3,15 +3,15 @@ package io.leveret.node.runtime;
 import java.util.concurrent.Executor;
 
 /**
- * Runs tasks one after the other, in the order in which they were submitted. Each task sees the effects of the earlier
- * ones. Each mutable object belongs to one such executor, and only its tasks access the object. In production the
- * executor is an event loop, so no task may block.
+ * Runs tasks one at a time, in submission order. Each task sees the effects of the earlier ones. Each mutable object is
+ * owned by one such executor, and only accessed by its tasks. In production the executor is an event loop, so tasks
+ * must not block.
  */
 public interface SerialExecutor extends Executor {
     /** Whether the current thread is running a task of this executor. */
     boolean inExecutor();
 
-    /** Runs the task at once when called inside this executor, else submits it. */
+    /** Runs the task inline if called from this executor, and submits it otherwise. */
     default void run(Runnable task) {
         if (inExecutor()) {
             task.run();
@@ -20,35 +20,34 @@ public interface SerialExecutor extends Executor {
         }
     }
 
-    /** What really runs the tasks. Parts with the same loop may call each other instead of submitting tasks. */
+    /** The underlying event loop. Components on the same loop may call each other directly. */
     default SerialExecutor loop() {
         return this;
     }
 
-    /** The task with the care that this executor takes of its faults, for an executor that passes on many at once. */
+    /** Wraps a task in this executor's error handling, for use by another executor that forwards tasks in batches. */
     default Runnable withErrorHandling(Runnable task) {
         return task;
     }
 
     /**
-     * Runs the task once at the end of the current batch, before the executor waits for more work. A batch is one read
-     * from a socket, or one batch of submitted tasks. Called inside. Flushes, confirms and acknowledgements are batched
-     * with this, without a timer.
+     * Runs the task once at the end of the current batch, before the executor waits for more work. A batch is one
+     * socket read, or one group of submitted tasks. This batches flushes, confirms and acks without a timer. Must be
+     * called from this executor.
      */
     void atEndOfBatch(Runnable task);
 
     /**
-     * Submits the task to another executor, together with all other tasks for it from the current batch. So many tasks
-     * wake the other thread once. Called inside. Tasks from this executor to that one keep their order.
+     * Submits the task to another executor, together with the current batch's other tasks for that executor, so that
+     * its thread is woken only once. Tasks for the same target keep their order. Must be called from this executor.
      */
     default void handOver(SerialExecutor target, Runnable task) {
         target.execute(task);
     }
 
-    /** Runs the task on this executor after a delay. */
     Cancellable schedule(Runnable task, long delayNanos);
 
-    /** @throws IllegalStateException when called from another thread, which is a bug */
+    /** @throws IllegalStateException if called from another thread, which is a bug */
     default void assertInExecutor() {
         if (!inExecutor()) {
             throw new IllegalStateException("called outside the owner of this state");

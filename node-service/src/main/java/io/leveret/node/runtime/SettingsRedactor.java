@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Settings as they may appear in a report, which people pass on. Pure. */
+/** Redacts secrets from settings, for reports that users may share. Deterministic. */
 public final class SettingsRedactor {
-    /** Values count, too: options of Java and shovels have passwords inside. */
+    /** Matched against values as well as names, because JVM options and shovel definitions can contain passwords. */
     private static final Pattern SECRET_PATTERN =
             Pattern.compile("(?i)pass|secret|cookie|token|access_key|signing_keys|shovels|://.*[@?]");
 
@@ -15,7 +15,7 @@ public final class SettingsRedactor {
 
     private SettingsRedactor() {}
 
-    /** The variables of Leveret and RabbitMQ, sorted by name, without the values that may be secret. */
+    /** Returns the Leveret and RabbitMQ variables, sorted by name, with possibly secret values redacted. */
     public static Map<String, String> redactVariables(Map<String, String> environment) {
         Map<String, String> redacted = new TreeMap<>(environment);
         redacted.keySet().removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*"));
@@ -26,7 +26,7 @@ public final class SettingsRedactor {
         return Collections.unmodifiableMap(redacted);
     }
 
-    /** An option such as {@code -Dname=value}, without its value if that may be secret. */
+    /** Redacts the value of an option such as {@code -Dname=value} if it may be secret. */
     public static String redactOption(String option) {
         return SECRET_PATTERN.matcher(option).find() ? option.substring(0, option.indexOf('=') + 1) + REDACTED : option;
     }

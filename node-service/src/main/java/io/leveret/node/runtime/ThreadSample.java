@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * A thread of this process at one moment.
+ * A snapshot of one thread of this process.
  *
- * @param nanos the processor time that it has used
- * @param stack the innermost call comes first
+ * @param nanos the CPU time that the thread has used
+ * @param stack the stack frames, innermost first
  */
 public record ThreadSample(long id, String name, String state, long nanos, boolean deadlocked, List<String> stack) {
     private static final int MAX_FRAMES = 16;
 
-    /** Samples all threads. Java halts them for that, for about a millisecond. */
+    /** Samples all threads. The JVM pauses them for about a millisecond to do so. */
     public static List<ThreadSample> sampleAll() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] deadlocked = Objects.requireNonNullElse(threads.findDeadlockedThreads(), new long[0]);

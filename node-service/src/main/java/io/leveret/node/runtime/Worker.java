@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A thread that runs one step of work after the other. After each step it waits as long as the step says, or until
- * {@link #wakeUp} is called. Work that arrives during a step is handled by the next one, so bursts form batches without a
- * timer. Ringing a busy worker costs one atomic write; only a waiting one is woken.
+ * A thread that runs a step function in a loop. After each step it waits for the delay that the step returned, or until
+ * {@link #wakeUp} is called. Work that arrives during a step is handled by the next one, so bursts are batched without
+ * a timer. Signalling a busy worker costs one atomic write; only a waiting worker is unparked.
  */
 public final class Worker implements AutoCloseable {
     /** Returned by a step that has nothing to do until {@link #wakeUp} is called. */
@@ -16,10 +16,9 @@ public final class Worker implements AutoCloseable {
     private static final int SIGNALLED = 1;
     private static final int WAITING = 2;
 
-    /** One step of work, on the thread of the worker. */
     @FunctionalInterface
     public interface Step {
-        /** Does some work. Returns the maximum wait before the next step in nanoseconds; 0 for none. */
+        /** Does some work, and returns the maximum delay before the next step, in nanoseconds; 0 for none. */
         long run();
     }
 
@@ -35,21 +34,21 @@ public final class Worker implements AutoCloseable {
         this.thread = NamedThreadFactory.newDaemonThread("leveret-" + name, this::runLoop);
     }
 
-    /** Starts a worker. Its first step runs at once. */
+    /** Starts a worker, which runs its first step immediately. */
     public static Worker start(String name, Step step, FaultHandler faultHandler) {
         Worker worker = new Worker(name, step, faultHandler);
         worker.thread.start();
         return worker;
     }
 
-    /** Makes a step run soon. Any thread. */
+    /** Requests another step as soon as possible. May be called from any thread. */
     public void wakeUp() {
         if (state.get() != SIGNALLED && state.getAndSet(SIGNALLED) == WAITING) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Completes the running step, starts no other, and waits until the thread has ended. */
+    /** Lets the current step finish, and waits for the thread to exit. */
     @Override
     public void close() {
         isClosed = true;
@@ -67,7 +66,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // the last place to report an unexpected exception
+    @SuppressWarnings("IllegalCatch") // last-resort handler for unexpected exceptions
     private void runLoop() {
         try {
             while (!isClosed) {

@@ -5,15 +5,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A few named threads for long work that must not run on an event loop. The number of waiting tasks is limited. */
+/** A small pool of named threads with a bounded queue, for long-running work that must not run on an event loop. */
 public final class WorkerPool implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
 
     /**
-     * Creates the threads.
-     *
-     * @param name part of the names of the threads
-     * @param maxQueuedTasks maximum number of waiting tasks; further ones fail with
+     * @param name part of the threads' names
+     * @param maxQueuedTasks maximum number of queued tasks; further ones fail with
      *     {@link java.util.concurrent.RejectedExecutionException}
      */
     public WorkerPool(String name, int threadCount, int maxQueuedTasks) {
@@ -32,7 +30,7 @@ public final class WorkerPool implements Executor, AutoCloseable {
         pool.execute(task);
     }
 
-    /** Accepts no new tasks and drops the waiting ones. */
+    /** Stops accepting tasks, and drops those that are queued. */
     @Override
     public void close() {
         pool.shutdownNow();

@@ -3,28 +3,28 @@ package io.leveret.node.runtime;
 import java.io.IOException;
 
 /**
- * The right to write to a data folder for a limited time. Another process may take the folder over when that time has
- * passed, so whoever writes asks here. Any thread may ask.
+ * A time-limited permission to write to a data directory. Another process may take over the directory once it expires,
+ * so writers must check it. Thread-safe.
  */
 public interface WriteLease {
     /**
-     * Call this before a write. It needs no disk.
+     * Must be called before a write. Does no disk I/O.
      *
-     * @throws IOException when this process may no longer write
+     * @throws IOException if this process may no longer write
      */
     void checkWrite() throws IOException;
 
     /**
-     * Call this after an fsync and before anybody hears that the data is durable. When it returns, a process that takes
-     * the folder over finds the data.
+     * Must be called after an fsync, before the data is reported as durable. If it returns, any process that takes over
+     * the directory will find the data.
      *
-     * @throws IOException when another process may have taken the folder over
+     * @throws IOException if another process may have taken over the directory
      */
     void checkDurable() throws IOException;
 
     /**
-     * Renews the lease if that is due. From the first call on, the lease ends unless the caller goes on. So the thread
-     * that fsyncs the data calls this: if the disk hangs, the lease ends.
+     * Renews the lease if a renewal is due. After the first call, the lease expires unless the caller keeps calling.
+     * The thread that fsyncs the data calls this, so that a stalled disk lets the lease expire.
      *
      * @return nanoseconds until the next renewal is due
      */

@@ -1,5 +1,6 @@
 /**
- * Event loops, threads, clocks, random values, alarms, faults and small files. Other packages use these only from here.
+ * Event loops, threads, clocks, randomness, alarms, fatal error handling and atomic files. Other packages access these
+ * facilities only through this package.
  */
 @NullMarked
 package io.leveret.node.runtime;

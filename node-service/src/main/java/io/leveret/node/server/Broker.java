@@ -68,26 +68,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a broker, from its start to its stop. Its parts are built and started in this order, and stopped in the reverse order:
+ * One run of a broker, from start to stop. Its components are created and started in this order, and stopped in
+ * reverse:
  *
  * <pre>
  * lock, identity, journal, replicas recovered -> link -> metadata (waits for a majority) -> NodeUp applied -> AMQP
  * </pre>
  *
- * <p>The constructor opens the local parts and fails when they are unusable. {@link #start} can take until the other
- * nodes have started.
+ * <p>The constructor opens the local components and fails if they are unusable. {@link #start} may block until the
+ * other nodes have started.
  */
 final class Broker implements MemberCommands.OpenBroker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
     /**
-     * A handshake takes about a millisecond of CPU, so few threads are enough. When many clients connect at once they
-     * wait, and give up after some seconds.
+     * A handshake takes about 1 ms of CPU, so a few threads suffice. In a burst, handshakes queue up and time out after
+     * a few seconds.
      */
     private static final int TLS_THREADS = 2;
 
     private static final int MAX_PENDING_HANDSHAKES = 5_000;
-    /** Changes of definitions whose events are not published yet. Each holds an image, which shares most with the next. */
+    /** Maximum number of changes with unpublished events. Each holds an image, mostly shared with the next. */
     private static final int MAX_PENDING_EVENTS = 10_000;
 
     private static final Duration LEADER_MOVE_TIMEOUT = Duration.ofSeconds(15);
@@ -97,7 +98,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private static final String DISK_STALLED_REASON = "this node is suspended: its disk is not responding";
     private static final String SHUTDOWN_REASON = "broker forced connection closure with reason 'shutdown'";
 
-    /** Hears when this node stops serving because it has no majority, and when it serves again. */
+    /** Notified when this node pauses because it has no majority, and when it resumes. */
     @FunctionalInterface
     interface PauseListener {
         void onPauseChanged(boolean isPaused);
@@ -131,13 +132,13 @@ final class Broker implements MemberCommands.OpenBroker {
     private final ProgressExchange progressExchange;
     private final SetAsideStore setAside;
     private final CompletableFuture<RestartReason> restartReason = new CompletableFuture<>();
-    /** What the data folder said before this start. Only queues with messages need it. */
+    /** The metadata that was on disk before this start. Loaded only if some queue holds messages. */
     private StoredMetadata metadataAtStartup = StoredMetadata.NONE;
 
     private volatile @Nullable BrokerMetrics metrics;
     /**
      * @param dataDirectory released when this broker is closed, or when this constructor fails
-     * @throws IOException when the data directory is in use, damaged or of a newer format, or a port is taken
+     * @throws IOException if the data directory is in use, corrupt or in a newer format, or a port is taken
      */
     Broker(
             NodeConfig config,
@@ -196,7 +197,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     faultHandler);
             serveStomp(handshakePool);
             diskStallHandler = new DiskStallHandler(store, components.alarms);
-            if (!config.isSafeMode()) { // events are routed, by bindings and policies
+            if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
                 store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
             }
             controlContext = ControlApiWiring.connect(components);
@@ -237,7 +238,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return service;
     }
 
-    /** Reads the journal. What it has decides whether this node can return after a forced start. */
+    /** Recovers the replicas from the journal. They decide whether this node can rejoin after a force_boot. */
     private ForceBootMonitor recoverReplicas() {
         replicas.recover();
         if (settings.roster().members().size() > 1
@@ -263,12 +264,12 @@ final class Broker implements MemberCommands.OpenBroker {
         return restartReason;
     }
 
-    /** The number of messages in each stream of the journal at the start. */
+    /** Returns the number of messages in each journal stream at startup. */
     Map<Long, Long> messageCountsAtStartup() {
         return replicas.recoveredCounts().recoveredCounts();
     }
 
-    /** The metadata of this node, and the queues that it has known since its start. */
+    /** Returns this node's current metadata, merged with the queues that it had at startup. */
     StoredMetadata mergedMetadata() {
         StoredMetadata current = StoredMetadata.of(store.cluster());
         return metrics == null ? metadataAtStartup.plus(current) : current.plus(metadataAtStartup);
@@ -278,13 +279,13 @@ final class Broker implements MemberCommands.OpenBroker {
         return resources.add(resource);
     }
 
-    /** Joins the cluster and starts to serve. Blocks until AMQP listens. */
+    /** Joins the cluster and starts serving clients. Blocks until the AMQP listener is open. */
     void start() throws IOException, InterruptedException, ExecutionException {
         if (config.isSafeMode()) {
             startInSafeMode();
             return;
         }
-        // The first user and the definitions come from the other nodes, so a witness needs no such settings.
+        // A witness needs no bootstrap settings, because the first user and the definitions come from the other nodes.
         Path definitionsFile = config.isWitness() ? null : config.bootstrap().definitions();
         StartupDefinitions definitions = definitionsFile == null ? null : StartupDefinitions.read(definitionsFile);
         watchForceBoots();
@@ -311,7 +312,7 @@ final class Broker implements MemberCommands.OpenBroker {
         await(features.whenAnnounced(), "the cluster to record this node's feature flags");
         config.limits().applyTo(components.memoryMonitor, components.diskMonitor);
         if (!config.isWitness()) {
-            // An alarm blocks the publishers of all nodes, which would not help a witness.
+            // A witness raises no alarms, because blocking the publishers on all nodes would not help it.
             components.diskMonitor.addListener(components.alarms::setDiskAlarm);
             components.memoryMonitor.addListener(components.alarms::setMemoryAlarm);
         }
@@ -342,8 +343,8 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     /**
-     * Takes part in Raft and answers the control API, and no more. The node does not propose that it is up, so it opens
-     * no replica, and its journal stays as it is for the next start.
+     * Starts only Raft and the control API. The node does not propose that it is up, so it opens no replicas and its
+     * journal stays unchanged for the next start.
      */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
@@ -400,7 +401,7 @@ final class Broker implements MemberCommands.OpenBroker {
         PlacementSyncTrigger.start(store, loops.next(), replicas::synchronise);
     }
 
-    /** In place of {@link #start}: see {@link ClusterLeave#run}. The caller closes this broker with {@link #abandon}. */
+    /** Leaves the cluster instead of starting (see {@link ClusterLeave#run}). Call {@link #abandon} afterwards. */
     Optional<List<QueueName>> leave(Duration timeout) throws IOException, InterruptedException {
         startFeatureFlagManager();
         return new ClusterLeave(store, replicas, majorityFinder.client(), abortSignal)
@@ -412,7 +413,7 @@ final class Broker implements MemberCommands.OpenBroker {
                         timeout);
     }
 
-    /** Does much of what {@link #start} does, and serves no client. */
+    /** Starts the transport and the metadata store without serving clients, to exercise the startup code. */
     void warmUp() throws IOException, InterruptedException, ExecutionException {
         transport.start();
         await(store.start(), "the metadata");
@@ -423,7 +424,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return stage.toCompletableFuture().get();
     }
 
-    /** A node without a majority stops serving, because the other nodes may decide otherwise without it. */
+    /** Pauses the node while it has no majority, because the other nodes may make conflicting decisions. */
     private final class PauseController implements MajorityListener {
         @Override
         public void onMajorityLost() {
@@ -442,7 +443,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
     }
 
-    /** Empty until this node has the metadata of its cluster. */
+    /** Returns the metrics, or empty until this node has its cluster's metadata. */
     Optional<BrokerMetrics> metrics() {
         return Optional.ofNullable(metrics);
     }
@@ -456,7 +457,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return controlContext;
     }
 
-    /** Hears of each operation on the disk. */
+    /** Returns the stall detector, which must be notified of every disk operation. */
     DiskStallDetector diskStallDetector() {
         return diskStallDetector;
     }
@@ -465,7 +466,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return components.clients.connections();
     }
 
-    /** Stops as planned: it closes client connections, hands over leaders, and records that this node left. */
+    /** Shuts down gracefully: closes client connections, hands over leaders, and records that this node left. */
     void stop() throws InterruptedException {
         if (abortSignal.isDone() || config.isSafeMode()) {
             resources.close();
@@ -473,11 +474,11 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         connections().refusePermanently(SHUTDOWN_REASON);
         controlContext.timeline().recordStopping();
-        // A client that does not answer must not delay the handover of leaders.
+        // An unresponsive client must not delay the handover of leaders.
         awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSyncTimeout());
         awaitOrWarn(replicas.stopDeliveries(), CLIENT_CLOSE_TIMEOUT, "some queues did not stop delivering");
-        // The others end their links to a node that has left.
+        // Exchange progress first, because peers close their links to a node that has left.
         awaitOrWarn(
                 progressExchange.runFinalRound(),
                 PROGRESS_EXCHANGE_TIMEOUT,
@@ -502,7 +503,7 @@ final class Broker implements MemberCommands.OpenBroker {
         }
     }
 
-    /** Aborts a start that is under way. A blocked {@link #start} fails. */
+    /** Closes the broker immediately. A {@link #start} that is in progress fails. */
     void abandon() {
         abortSignal.completeExceptionally(new IllegalStateException("the start was aborted"));
         resources.close();

@@ -61,20 +61,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * Wires the parts that serve clients and the control API. It starts none of them: {@link Broker} does, in its order.
- */
+/** Creates and wires the components that serve clients and the control API. {@link Broker} starts them in order. */
 final class BrokerComponents {
     private static final int MAX_PENDING_HASHES = 1_000;
     private static final int HASHING_THREADS = 2;
     private static final int MAX_PENDING_SPOOL_OPERATIONS = 1 << 16;
-    /** The alarm must come while the journal has space to release its log, which takes some log files. */
+    /** Default disk alarm threshold. It leaves the journal space for the few log files needed to reclaim its log. */
     private static final long DEFAULT_DISK_FREE_LIMIT_BYTES = 1L << 30;
 
-    /** Each waiting task holds a page of messages. */
+    /** Kept small, because each pending checksum task holds a page of messages. */
     private static final int MAX_PENDING_CHECKSUMS = 4;
 
-    /** What the parts are built on: the storage and the links of a node, already open. */
+    /** The already opened storage and links on which the components are built. */
     record Dependencies(
             NodeConfig config,
             String version,
@@ -108,7 +106,7 @@ final class BrokerComponents {
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
-    /** @param resources takes the parts that must be closed */
+    /** @param resources receives the components that must be closed */
     BrokerComponents(
             Dependencies dependencies, AmqpServerConfig amqpConfig, CloseStack resources, FaultHandler faultHandler)
             throws IOException {
@@ -186,7 +184,7 @@ final class BrokerComponents {
         return spool;
     }
 
-    /** Called when this node serves clients. */
+    /** Starts replication between clusters. Called once this node serves clients. */
     void startReplication() {
         links.start();
         pairManager.start();
@@ -204,7 +202,7 @@ final class BrokerComponents {
         return HeapBudget.messagePoolLimit(objectBytes(), HeapBudget.heapBytes());
     }
 
-    /** It lies beside the metadata, because a node that leaves its cluster must lose both. */
+    /** Creates the timeline in the metadata directory, because a node that leaves its cluster must lose both. */
     private Timeline newTimeline(FaultHandler faultHandler) {
         Path file = MetadataDirectory.resolve(dependencies.data()).resolve("timeline");
         PeerControlClient peers = new PeerControlClient(
@@ -272,7 +270,7 @@ final class BrokerComponents {
                         new MigrationPlanner()));
     }
 
-    /** The other nodes of the cluster that may have clients. */
+    /** Returns the other nodes of the cluster that may have clients. */
     static List<NodeName> peersWithClients(MetadataStore store) {
         return store.cluster().nodes().values().stream()
                 .filter(node -> !node.isWitness())

@@ -44,11 +44,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the control API to the parts of a broker. */
+/** Connects the control API to the broker's components. */
 final class ControlApiWiring {
     private ControlApiWiring() {}
 
-    /** Gives the control API its view of the parts, and lets the bridges import definitions through it. */
+    /** Creates the control API's context from the components, and lets the bridges import definitions through it. */
     static ControlContext connect(BrokerComponents components) {
         ControlContext context = createContext(components.dependencies.config(), components.dependencies, components);
         components.bridges.setDefinitionsImporter(new DefinitionSync(context));
@@ -184,7 +184,7 @@ final class ControlApiWiring {
         return List.copyOf(listeners);
     }
 
-    /** The configured ports, of which those for clients can be suspended. */
+    /** The node's configured listeners. The client listeners can be suspended. */
     private record NodeListeners(
             List<ListenerView> clientListeners, List<ListenerView> otherListeners, ClientServer clients)
             implements ControlContext.Listeners {
@@ -209,7 +209,7 @@ final class ControlApiWiring {
         }
     }
 
-    /** Changes the limits of this node's alarms. */
+    /** Updates the thresholds of this node's alarms. */
     private record AlarmThresholds(MemoryMonitor memory, DiskSpaceMonitor disk) implements ControlContext.Thresholds {
         @Override
         public void setMemoryLimitFraction(double fraction) {
@@ -232,7 +232,7 @@ final class ControlApiWiring {
         }
     }
 
-    /** The queues that this node leads, through the replication service. */
+    /** Exposes the queues that this node leads, backed by the local replicas. */
     private record ReplicatedQueues(LocalReplicas replicas) implements LocalLeaders {
         @Override
         public List<QueueFault> faults() {

@@ -43,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a node. Its broker can be stopped and started while the process runs (stop_app, start_app).
+ * Manages the broker of a node process, which can be stopped and restarted without exiting (stop_app, start_app).
  *
  * <pre>
  * stopped --startBroker()--> starting --> running <--> paused (no majority)
@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
  *    '------- stopping <---stopBroker()------'
  * </pre>
  *
- * <p>A standby is in the state waiting before it starts, as long as another process has the data folder. A stopped
- * node is in the state leaving while it is reset.
+ * <p>Before it starts, a standby is in the state "waiting" for as long as another process owns the data directory. A
+ * stopped node is in the state "leaving" while it is being reset.
  */
 public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
@@ -75,12 +75,12 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private final CompletableFuture<Boolean> initialStartFuture = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
     private volatile @Nullable Standby waitingStandby;
-    /** Aborts a start that is under way, because it may wait for other nodes for as long as they are down. */
+    /** Set to abort a start in progress, which could otherwise wait indefinitely for other nodes. */
     private volatile boolean isStopRequested;
 
     /**
-     * @param tls null when TLS is not configured
-     * @param readinessListener receives whether clients can be served
+     * @param tls null if TLS is not configured
+     * @param readinessListener notified of whether the node can serve clients
      */
     public NodeProcess(
             NodeConfig config,
@@ -109,14 +109,14 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         return currentBroker == null || state.isStarting() ? null : currentBroker.controlContext();
     }
 
-    /** In any state of the broker. Empty if their folder cannot be read. */
+    /** Returns the number of set-aside messages in any broker state, or empty if their directory is unreadable. */
     public Optional<Long> setAsideMessageCount() {
         return Optional.ofNullable(setAside.listWithTimeout())
                 .map(queues ->
                         queues.stream().mapToLong(SetAsideQueue::messages).sum());
     }
 
-    /** Empty while the broker is stopped or starting. */
+    /** Returns the broker's metrics, or empty while it is stopped or starting. */
     public Optional<BrokerMetrics> metrics() {
         Broker currentBroker = broker;
         return currentBroker == null || state.isStarting() ? Optional.empty() : currentBroker.metrics();
@@ -128,10 +128,10 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     /**
-     * The start with the process. Returns when the broker runs. An operator may stop it before that, to reset it or to
-     * force its boot. That is no failure: this then waits for the next {@link #startBroker}.
+     * Starts the broker at process startup, and returns once it is running. If an operator stops it first, to reset it
+     * or to force its boot, this method waits for the next {@link #startBroker} instead of failing.
      *
-     * @throws IllegalStateException when the broker cannot start
+     * @throws IllegalStateException if the broker cannot start
      */
     public void boot() {
         synchronized (lock) {
@@ -189,7 +189,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
     }
 
-    /** Returns false when the broker must start again. The broker is closed then, and the data folder is prepared for the next one. */
+    /** Starts the broker. If it needs a restart, closes it, prepares the data directory and returns false. */
     private boolean tryStart(Broker newBroker) throws IOException, InterruptedException, ExecutionException {
         try {
             newBroker.start();
@@ -215,7 +215,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                 restartReason, failedBroker.mergedMetadata(), failedBroker.messageCountsAtStartup()));
     }
 
-    /** A running broker returns like one that has crashed. */
+    /** Restarts a running broker without a graceful shutdown, as if it had crashed. */
     private void restart(Broker currentBroker) {
         synchronized (lock) {
             if (broker == currentBroker && !isStopRequested) {
@@ -256,8 +256,8 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     /**
-     * Starts a broker on an empty folder and ends it again. Loading the code takes most of the time of a start, and a
-     * standby has that time while it waits.
+     * Warms up a waiting standby by starting and stopping a broker on an empty directory. Class loading dominates the
+     * startup time.
      */
     private void warmUp() {
         LOG.info("warming up the standby with a start on an empty folder");
@@ -318,7 +318,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
     }
 
-    /** Ends the broker for good, without handing its queues over. */
+    /** Stops the broker permanently, without handing over its queues. */
     void abandon() {
         isStopRequested = true;
         initialStartFuture.complete(false);
@@ -367,7 +367,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         if (config.standby() != null) {
             throw new IllegalStateException("a node with a standby belongs to no cluster");
         }
-        // A start holds the lock for as long as it waits for other nodes.
+        // Check first, because a start holds the lock while it waits for other nodes.
         if (!state.isStarting()) {
             synchronized (lock) {
                 if (broker == null) {

@@ -30,7 +30,7 @@ import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link NodeProcess} with its certificates and its HTTP servers. */
+/** Runs a {@link NodeProcess} together with its TLS certificates and HTTP servers. */
 public final class NodeServer implements AutoCloseable {
     public static final String VERSION =
             Objects.requireNonNullElse(NodeServer.class.getPackage().getImplementationVersion(), "unpackaged");
@@ -40,9 +40,9 @@ public final class NodeServer implements AutoCloseable {
     private volatile boolean isReady;
 
     /**
-     * Opens the ports for HTTP. They answer in any state of the broker.
+     * Opens the HTTP ports, which respond in any state of the broker.
      *
-     * @throws RuntimeException when a port is taken, or a certificate cannot be used
+     * @throws RuntimeException if a port is taken, or a certificate cannot be used
      */
     public NodeServer(NodeConfig config) {
         prepareDataDirectory(config);
@@ -79,14 +79,17 @@ public final class NodeServer implements AutoCloseable {
         resources.add(new PortMonitor(new PortCheck(process, peers, controlTls), faultHandler));
     }
 
-    /** Before the ports open: asked meanwhile, this node would seem to belong to another cluster than its converted peers. */
+    /**
+     * Upgrades the data directory. This must precede opening the ports, or the node would appear to its upgraded peers
+     * to belong to a different cluster.
+     */
     private static void prepareDataDirectory(NodeConfig config) {
         DataUpgrade upgrade = ComponentSettings.dataUpgrade(config);
         try {
             if (config.standby() == null && upgrade.isRequired()) {
                 new DataDirectory(config.dataDirectory(), null).runWithLock(upgrade::run);
             }
-            // The checks before a start read the Raft log. A standby has no such checks, and gets its data later.
+            // The startup checks read the Raft log. A standby skips those checks, and acquires its data later.
             if (config.standby() == null && config.isSecretChanged()) {
                 new DataDirectory(config.dataDirectory(), null)
                         .runWithLock(() -> ComponentSettings.of(config, config.dataDirectory(), VERSION, null)
@@ -109,14 +112,14 @@ public final class NodeServer implements AutoCloseable {
         process.boot();
     }
 
-    /** Stops the broker as planned, and then closes the ports. */
+    /** Stops the broker gracefully, and then closes the ports. */
     @Override
     public void close() {
         process.stopBroker();
         resources.close();
     }
 
-    /** Closes all at once, and tells no other node. */
+    /** Closes everything immediately, without notifying other nodes. */
     public void abandon() {
         process.abandon();
         resources.close();

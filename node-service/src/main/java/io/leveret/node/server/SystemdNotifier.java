@@ -7,11 +7,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd that the node accepts clients, which ends the start of a unit with {@code Type=notify}. Java has no datagram
- * sockets of Unix, so the program {@code systemd-notify} sends the notice. The unit needs {@code NotifyAccess=all} for that.
+ * Notifies systemd that the node accepts clients, which completes the start of a {@code Type=notify} unit. Java has no
+ * Unix datagram sockets, so this runs {@code systemd-notify}, which requires {@code NotifyAccess=all}.
  */
 public final class SystemdNotifier {
-    /** The variable that systemd sets when it waits for a notice. */
+    /** The environment variable that systemd sets when it expects a notification. */
     public static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);

@@ -13,13 +13,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the file with the messages of one replica: see docs/internals/formats.md. It steps over damage, so that a bad
- * sector costs only the messages in it. One thread. Bound: one message.
+ * Reads the message file of one set-aside replica: see docs/internals/formats.md. It skips corrupt ranges, so that a
+ * bad sector loses only the messages in it. Not thread-safe. Bound: one message.
  */
 final class MessageFile implements AutoCloseable {
-    /** The length, the deadline and the flag. */
+    /** Size of the length, deadline and persistence flag. */
     private static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + 1;
-    /** Above the largest body with its properties. */
+    /** Exceeds the largest possible body with its properties. */
     private static final int MAX_RECORD_BYTES = 160 << 20;
 
     private static final int DEADLINE_BITS = 48;
@@ -52,7 +52,7 @@ final class MessageFile implements AutoCloseable {
         out.write(sealed);
     }
 
-    /** The next intact message; null after the last. */
+    /** Returns the next intact message, or null at the end of the file. */
     @Nullable
     Message next() throws IOException {
         for (long position = offset; position < size; position++) {
@@ -66,12 +66,12 @@ final class MessageFile implements AutoCloseable {
         return null;
     }
 
-    /** Moves the offset behind the message, if one begins here. */
+    /** Returns the message that starts at the given position and advances past it, or null if there is none. */
     private @Nullable Message tryReadAt(long position) throws IOException {
         ByteBuffer header = ByteBuffer.wrap(read(position, HEADER_BYTES));
         int length = header.getInt();
         long deadline = header.getLong();
-        // In a search, this spares the checksum at nearly every byte.
+        // When scanning past corruption, this cheap check avoids computing a checksum at nearly every byte.
         boolean isPlausible = position == offset || deadline == Long.MAX_VALUE || deadline >>> DEADLINE_BITS == 0;
         if (!isPlausible
                 || length < HEADER_BYTES
@@ -110,17 +110,16 @@ final class MessageFile implements AutoCloseable {
         return bytes;
     }
 
-    /** That of the last message. */
+    /** The deadline of the last message read. */
     long deadlineMillis() {
         return deadlineMillis;
     }
 
-    /** Where the next message is expected. */
+    /** The offset at which the next message is expected. */
     long offset() {
         return offset;
     }
 
-    /** The number of damaged stretches that this reader has stepped over. */
     int corruptRanges() {
         return corruptRanges;
     }

@@ -9,10 +9,10 @@ import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the messages of one replica that are set aside.
+ * Describes the set-aside messages of one replica.
  *
- * @param queue null if no metadata told which queue the replica belonged to
- * @param sinceMillis when they were set aside
+ * @param queue null if the metadata did not identify the replica's queue
+ * @param sinceMillis the time at which the messages were set aside
  */
 public record SetAsideQueue(
         String id, @Nullable QueueDefinition queue, long messages, long bytes, long sinceMillis, String reason) {
@@ -32,7 +32,7 @@ public record SetAsideQueue(
         return out.finishWithChecksum();
     }
 
-    /** @throws CodecException when the bytes are damaged, or of another version */
+    /** @throws CodecException if the bytes are corrupt, or have an unknown version */
     static SetAsideQueue decode(String id, byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = in.getByte();

@@ -35,9 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder in which a node keeps the messages that it has set aside: see docs/internals/formats.md. Only an
- * operator's command takes anything out of it. Any thread; the methods block. Bound: a description of each replica, and
- * one page of messages.
+ * Stores a node's set-aside messages in a directory: see docs/internals/formats.md. Only operator commands remove them.
+ * Blocking, and thread-safe. Bound: one description per replica, and one page of messages.
  */
 public final class SetAsideStore {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideStore.class);
@@ -54,34 +53,33 @@ public final class SetAsideStore {
 
     private final Path directory;
     private final NodeClock clock;
-    /** Each status request lists the folder, and a description never changes. */
+    /** Caches the immutable descriptions, because every status request lists the directory. */
     private Map<String, SetAsideQueue> descriptionCache = new HashMap<>();
 
     private final BlockingThread listingThread =
             new BlockingThread("set-aside", failure -> LOG.error("cannot list the set-aside messages", failure));
-    /** Writers share this, and {@link #deleteLeftovers} takes it alone. */
+    /** Writers hold the read lock, and {@link #deleteLeftovers} holds the write lock. */
     private final ReadWriteLock cleanupLock = new ReentrantReadWriteLock();
 
     private final AtomicBoolean isListing = new AtomicBoolean();
     private volatile @Nullable List<SetAsideQueue> lastListing;
 
-    /** @param deadlineMillis when it expires, or is due in a delay queue; {@link Long#MAX_VALUE} for never */
+    /** @param deadlineMillis when the message expires, or is due in a delay queue; {@link Long#MAX_VALUE} for never */
     public record StoredMessage(Message message, long deadlineMillis) {}
 
-    /** The messages of a replica, in their order. */
+    /** Supplies the messages of a replica, in order. */
     @FunctionalInterface
     public interface Source {
-        /** The next ones; empty after the last. */
+        /** Returns the next page of messages, or an empty list at the end. */
         List<StoredMessage> next() throws IOException;
     }
 
-    /** A place in the file of a replica: after so many messages, at this byte. */
+    /** A position in a replica's file: the number of preceding messages, and the byte offset. */
     public record Cursor(long messages, long offset) {}
 
-    /** @param next where the next page begins */
+    /** @param next the start of the next page */
     public record Page(List<StoredMessage> messages, Cursor next) {}
 
-    /** @param dataDirectory the data folder of a node */
     public SetAsideStore(Path dataDirectory, NodeClock clock) {
         this.directory = dataDirectory.resolve("set-aside");
         this.clock = clock;
@@ -90,7 +88,7 @@ public final class SetAsideStore {
     /**
      * Stores messages. They are durable when this returns.
      *
-     * @param id the same for the same content, so that an interrupted attempt can be repeated
+     * @param id must be the same for the same content, so that retrying an interrupted attempt is idempotent
      */
     public SetAsideQueue add(String id, @Nullable QueueDefinition queue, String reason, Source source)
             throws IOException {
@@ -119,8 +117,8 @@ public final class SetAsideStore {
     }
 
     /**
-     * Deletes what a killed process has left: unfinished copies, whose messages are still where they came from, and the rest of
-     * what an operator has restored or discarded. Only for the process that owns the data directory.
+     * Deletes the leftovers of a killed process: unfinished copies, whose messages still exist at their source, and
+     * partly deleted entries that were restored or discarded. Only the owner of the data directory may call this.
      */
     public synchronized void deleteLeftovers() {
         if (!cleanupLock.writeLock().tryLock()) {
@@ -168,14 +166,14 @@ public final class SetAsideStore {
         return description;
     }
 
-    /** Keeps a file beside the messages, such as the definitions of a cluster that this node has given up. @return its path */
+    /** Stores an extra file, such as the definitions of this node's former cluster, and returns its path. */
     public Path addFile(String name, byte[] content) throws IOException {
         Path file = FileTree.createDirectories(directory).resolve(name);
         new AtomicFile(file).write(content);
         return file;
     }
 
-    /** Everything that is set aside, oldest first. */
+    /** Lists all set-aside queues, oldest first. */
     public synchronized List<SetAsideQueue> list() throws IOException {
         Map<String, SetAsideQueue> descriptions = new HashMap<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
@@ -196,7 +194,7 @@ public final class SetAsideStore {
                 .toList();
     }
 
-    /** Like {@link #list}, for monitoring: while the disk is slow or hangs, this is the last list. Null if it is not known. */
+    /** Like {@link #list}, for monitoring: if the disk is slow, returns the previous result. Null if unknown. */
     public @Nullable List<SetAsideQueue> listWithTimeout() {
         if (isListing.compareAndSet(false, true)) {
             CompletableFuture<Boolean> listingDone = new CompletableFuture<>();
@@ -226,13 +224,13 @@ public final class SetAsideStore {
             if (unknown != null) {
                 throw new UnknownFormatException(file, unknown);
             }
-            // The messages have checksums of their own, so they can still be restored into a queue that an operator
-            // names.
+            // The messages have their own checksums, so they can still be restored into a queue that the operator
+            // chooses.
             return Optional.of(describeByCounting(id, file + " is corrupt, so their queue is not known"));
         }
     }
 
-    /** A damaged stretch counts as a message, so that a restore does not take the file for complete. */
+    /** Builds a description by counting. Each corrupt range counts as a message, so that a restore detects the loss. */
     private SetAsideQueue describeByCounting(String id, String reason) throws IOException {
         long messages = 0;
         long bytes = 0;
@@ -245,7 +243,7 @@ public final class SetAsideStore {
         }
     }
 
-    /** The place after so many intact messages. */
+    /** Returns the cursor after the given number of intact messages. */
     public Cursor skip(SetAsideQueue queue, long messages) throws IOException {
         try (MessageFile file = new MessageFile(messagesPath(queue.id()), 0)) {
             long skipped = 0;
@@ -257,9 +255,9 @@ public final class SetAsideStore {
     }
 
     /**
-     * Some intact messages from a place on; none after the last.
+     * Reads a page of intact messages from the cursor. The page is empty at the end of the file.
      *
-     * @throws IOException also after the last, if others are damaged or missing
+     * @throws IOException also at the end of the file, if some messages were corrupt or missing
      */
     public Page read(SetAsideQueue queue, Cursor cursor) throws IOException {
         List<StoredMessage> messages = new ArrayList<>();
@@ -286,7 +284,7 @@ public final class SetAsideStore {
         return directory.resolve(id).resolve(MESSAGES_FILE);
     }
 
-    /** Deletes the messages, if they are still there. It renames first, so that no listing finds a part of them. */
+    /** Deletes the messages, if present. Renames the directory first, so that no listing sees a partial entry. */
     public synchronized void delete(SetAsideQueue queue) throws IOException {
         if (!FileTree.exists(directory.resolve(queue.id()))) {
             return;

@@ -1,4 +1,4 @@
-/** Messages that belong to no queue any more, and wait for an operator: see docs/operating/recovery.md. */
+/** Storage for orphaned messages that await an operator's decision: see docs/operating/recovery.md. */
 @NullMarked
 package io.leveret.node.setaside;
 

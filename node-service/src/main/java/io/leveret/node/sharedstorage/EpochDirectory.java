@@ -21,13 +21,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives each owner of a data folder a subfolder of its own, with the data of the owner before it. An earlier owner that
- * wakes up may still write a little, but only to its own names, and to files that nobody continues:
+ * Gives each successive owner of a data directory its own subdirectory, initialised with the previous owner's data. A
+ * paused former owner that resumes may still write briefly, but only to its own paths, or to files that the new owner
+ * does not append to:
  *
  * <pre>
- * epoch-3      the data of the last owner
- * epoch-4.new  being filled: small files are copied, those of the journal are linked
- * epoch-4      complete, and durable; then epoch-3 is deleted
+ * epoch-3      the previous owner's data
+ * epoch-4.new  being populated: small files are copied, journal files are hard-linked
+ * epoch-4      complete and durable; epoch-3 is then deleted
  * </pre>
  */
 final class EpochDirectory {
@@ -48,21 +49,21 @@ final class EpochDirectory {
         this.lease = lease;
     }
 
-    /** Whether a node has used this data folder in turns with others. */
+    /** Whether the data directory contains an epoch directory, which means that it is used with a standby. */
     static boolean existsIn(Path dataDirectory) throws IOException {
         return newestEpochPath(dataDirectory) != null;
     }
 
     /**
-     * Makes the folder of this epoch. It is complete and durable when this returns.
+     * Creates the directory for this epoch. It is complete and durable when this returns.
      *
-     * @throws IOException also when a node without a standby uses the data
+     * @throws IOException also if a node without a standby is using the data
      */
     Path create() throws IOException {
         if (existsIn(dataDirectory)) {
             return takeOver();
         }
-        // A node without a standby has its data in the folder itself, and its lock.
+        // A node without a standby keeps its data and its lock directly in the data directory.
         DirectoryLock lock = DirectoryLock.acquire(dataDirectory);
         try {
             return takeOver();
@@ -83,7 +84,7 @@ final class EpochDirectory {
         return epochPath;
     }
 
-    /** Returns false when the earlier owner has changed something in the meantime. */
+    /** Tries to create the directory. Returns false if the previous owner modified the data in the meantime. */
     private boolean tryCreate(Path epochPath) throws IOException {
         Path staging = epochPath.resolveSibling(epochPath.getFileName() + STAGING_SUFFIX);
         FileTree.delete(staging);
@@ -124,7 +125,7 @@ final class EpochDirectory {
                 .orElse(null);
     }
 
-    /** The names, sizes and times of all files that are taken over. */
+    /** Returns the size and modification time of each file to be taken over, for detecting concurrent changes. */
     private static TreeMap<String, String> fingerprint(Path source) throws IOException {
         TreeMap<String, String> fingerprint = new TreeMap<>();
         for (String entry : DATA_ENTRIES) {
@@ -150,7 +151,7 @@ final class EpochDirectory {
         FileTree.fsync(to);
     }
 
-    /** Deletes what earlier owners have left. What cannot be deleted now is left to the next owner. */
+    /** Deletes the data of earlier owners. Anything that cannot be deleted now is left for the next owner. */
     private void deleteEarlierEpochs() throws IOException {
         for (Path path : list(dataDirectory)) {
             String name = path.getFileName().toString();

@@ -2,7 +2,7 @@ package io.leveret.node.sharedstorage;
 
 import java.nio.file.Path;
 
-/** Names with the number of an epoch. */
+/** Formats and parses file names that contain an epoch number. */
 final class EpochNames {
     private EpochNames() {}
 
@@ -10,7 +10,7 @@ final class EpochNames {
         return String.format("%s%08d", prefix, epoch);
     }
 
-    /** The epoch in the name of this file, or 0 when it has another name. */
+    /** Returns the epoch in the file's name, or 0 if the name does not match. */
     static long parse(String prefix, Path file) {
         String name = file.getFileName().toString();
         String digits = name.startsWith(prefix) ? name.substring(prefix.length()) : "";

@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lease of this process on the data folder, for one epoch. It ends a fixed time after the last renewal has begun.
- * Then the process halts: a thread that never uses the disk watches the clock, and every write asks, too.
+ * This process's lease on the data directory for one epoch. It expires a fixed time after the start of the last
+ * renewal, and the process then halts. Expiry is checked before every write, and by a watchdog thread that never uses
+ * the disk.
  *
- * <p>The clock alone is not enough: that of a virtual machine can stop while the machine is paused. So before an answer
- * depends on an fsync, this looks for the lease file of the next epoch. The next owner creates it before it reads any
- * data.
+ * <p>The clock alone is not enough, because it can stop while a virtual machine is paused. Before a response relies on
+ * an fsync, the lease therefore checks for the next epoch's lease file, which the next owner creates before it reads
+ * any data.
  */
 public final class Lease implements WriteLease, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
@@ -40,7 +41,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private final FaultHandler faultHandler;
     private final long leaseNanos;
     private final AtomicBoolean isLost = new AtomicBoolean();
-    /** Bound: one for each change of definitions that waits for its answer. */
+    /** Pending ownership checks. Bound: one per definition change that awaits its response. */
     private final Queue<CompletableFuture<@Nullable Void>> pendingChecks = new ConcurrentLinkedQueue<>();
 
     private volatile long expiresAtNanos;
@@ -50,7 +51,7 @@ public final class Lease implements WriteLease, AutoCloseable {
     private volatile @Nullable Worker worker;
     private @Nullable Worker watchdog;
 
-    /** @param acquiredAtNanos monotonic time before the file was created */
+    /** @param acquiredAtNanos the monotonic time just before the file was created */
     private Lease(
             LeaseFiles files,
             FileChannel file,
@@ -69,10 +70,9 @@ public final class Lease implements WriteLease, AutoCloseable {
         this.nextRenewalNanos = acquiredAtNanos;
     }
 
-    /** What a lease needs from its process. */
     record Environment(NodeClock clock, FaultHandler faultHandler) {}
 
-    /** Begins an epoch. Returns null when another process was faster. The lease is not renewed before {@link #start}. */
+    /** Acquires a new epoch's lease, or returns null if another process won. {@link #start} begins renewals. */
     static @Nullable Lease tryAcquire(LeaseFiles files, long epoch, StandbySettings settings, Environment environment)
             throws IOException {
         long acquiredAtNanos = environment.clock().nanoTime();
@@ -80,7 +80,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         return file == null ? null : new Lease(files, file, epoch, settings, environment, acquiredAtNanos);
     }
 
-    /** Starts to renew the lease, until the thread that writes the data does so, and to watch the clock. */
+    /** Starts the expiry watchdog, and renews the lease until the thread that writes the data takes over renewal. */
     void start() {
         worker = Worker.start("lease", this::step, faultHandler);
         watchdog = Worker.start("lease-watch", this::checkExpiry, faultHandler);
@@ -102,7 +102,8 @@ public final class Lease implements WriteLease, AutoCloseable {
     }
 
     /**
-     * Completes when it is certain that the next owner finds everything that was durable before this call. Any thread.
+     * Completes once the next owner is guaranteed to find everything that was durable before this call. May be called
+     * from any thread.
      */
     public CompletionStage<@Nullable Void> confirmOwnership() {
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
@@ -181,7 +182,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         }
     }
 
-    /** Halts the process. Only tests go on after this. */
+    /** Halts the process. Only returns in tests. */
     private IOException onLeaseLost(String reason) {
         IOException error = new IOException("this process has lost its lease on the data directory: " + reason);
         if (!isLost.getAndSet(true)) {
@@ -190,7 +191,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         return error;
     }
 
-    /** Ends the lease. Nothing of this process may write after this, and the next one need not wait. */
+    /** Releases the lease, so that the next process need not wait. This process must not write afterwards. */
     @Override
     public void close() throws IOException {
         stop(watchdog);

@@ -3,8 +3,8 @@ package io.leveret.node.sharedstorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a waiting process when the lease of another one is over. It compares no clocks of two machines: it only counts
- * how long the content of the lease file has not changed, by its own monotonic clock. Pure. Owned by one thread.
+ * Determines when another process's lease has expired. It never compares the clocks of two machines, but measures on
+ * the local monotonic clock how long the lease file has been unchanged. Deterministic, and not thread-safe.
  */
 final class LeaseExpiryDetector {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -16,8 +16,8 @@ final class LeaseExpiryDetector {
     private long lastChangeNanos;
 
     /**
-     * @param leaseNanos used while the lease file does not tell how long the lease lasts, and when it names less
-     * @param marginNanos how long the lease must have been over
+     * @param leaseNanos the minimum lease duration, used if the lease file states none or a shorter one
+     * @param marginNanos the additional time to wait after the lease has expired
      */
     LeaseExpiryDetector(long leaseNanos, long marginNanos) {
         this.leaseNanos = leaseNanos;
@@ -25,11 +25,11 @@ final class LeaseExpiryDetector {
     }
 
     /**
-     * Whether the lease was over when this process began to read its file. A process that was stopped between two looks
-     * does not count the pause, unless the content is still the same after it.
+     * Records a read of the lease file, and returns whether the lease had expired when the read started. If this
+     * process was paused between two reads, the pause only counts if the content is unchanged afterwards.
      *
-     * @param readStartNanos monotonic time before the file was read
-     * @param readEndNanos monotonic time after it was read
+     * @param readStartNanos the monotonic time before the file was read
+     * @param readEndNanos the monotonic time after it was read
      */
     boolean checkExpired(long newestEpoch, String newestContent, long readStartNanos, long readEndNanos) {
         LeaseRecord lease = LeaseRecord.parse(newestContent);

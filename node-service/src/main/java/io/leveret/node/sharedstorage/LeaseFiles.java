@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease files of a data folder, one for each epoch. The process that creates the file of an epoch owns the folder in
- * that epoch. Storage lets only one of several processes create a file, also over a network. Any thread.
+ * The lease files of a data directory, one per epoch. The process that creates an epoch's file owns the directory for
+ * that epoch. Exclusive file creation is atomic, even on network storage. Thread-safe.
  */
 final class LeaseFiles {
     private static final String PREFIX = "lease-";
-    /** A process that sleeps through so many epochs would not see that another one has followed it. */
+    /** Number of lease files to keep. A process paused for this many epochs would not detect its successor. */
     private static final int RETAINED_EPOCHS = 1_000;
 
     private final Path directory;
@@ -34,7 +34,7 @@ final class LeaseFiles {
         return directory.resolve(EpochNames.format(PREFIX, epoch));
     }
 
-    /** The newest epoch, or 0 when the folder never had an owner. */
+    /** The newest epoch, or 0 if the directory has never had an owner. */
     long newestEpoch() throws IOException {
         return epochs().stream().mapToLong(Long::longValue).max().orElse(0);
     }
@@ -47,7 +47,7 @@ final class LeaseFiles {
         }
     }
 
-    /** The content of a lease file, which may be half written. */
+    /** Reads a lease file, which may be partially written. */
     String read(long epoch) throws IOException {
         try {
             return Files.readString(path(epoch), StandardCharsets.ISO_8859_1);
@@ -56,7 +56,7 @@ final class LeaseFiles {
         }
     }
 
-    /** Begins an epoch. Returns the file for renewals, or null when another process was faster. */
+    /** Creates an epoch's lease file. Returns the channel for renewals, or null if another process created it first. */
     @Nullable
     FileChannel tryCreate(long epoch) throws IOException {
         FileChannel file;
@@ -83,7 +83,7 @@ final class LeaseFiles {
         file.force(false);
     }
 
-    /** Whether another process has begun the epoch after this one. @throws IOException when the storage cannot tell */
+    /** Whether another process has started the next epoch. Throws if the storage cannot be read. */
     boolean hasSuccessor(long epoch) throws IOException {
         return FileTree.exists(path(epoch + 1));
     }

@@ -3,13 +3,12 @@ package io.leveret.node.sharedstorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a lease file, one line of text. Each renewal changes the number and no length, so the file is
- * overwritten in place.
+ * The content of a lease file, one line of text. Its length is fixed, so that renewals can overwrite the file in place.
  *
- * @param isHeld false: the owner has stopped and will not write again
- * @param renewals number of renewals in this epoch
- * @param leaseMillis the lease ends this long after a renewal
- * @param owner for people
+ * @param isHeld false if the owner has stopped and will not write again
+ * @param renewals the number of renewals in this epoch
+ * @param leaseMillis how long the lease lasts after a renewal
+ * @param owner a human-readable description of the owner
  */
 record LeaseRecord(boolean isHeld, long renewals, long leaseMillis, String owner) {
     private static final String HELD = "held";
@@ -20,7 +19,7 @@ record LeaseRecord(boolean isHeld, long renewals, long leaseMillis, String owner
         return String.format("%s %016d %08d %s%n", isHeld ? HELD : FREE, renewals, leaseMillis, owner);
     }
 
-    /** The record in this text, or null when the text is not complete. */
+    /** Parses a record. Returns null if the text is incomplete. */
     static @Nullable LeaseRecord parse(String text) {
         String[] fields = text.split("[ \n]", FIELD_COUNT + 1);
         if (fields.length <= FIELD_COUNT || !(fields[0].equals(HELD) || fields[0].equals(FREE))) {

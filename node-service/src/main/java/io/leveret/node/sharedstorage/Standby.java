@@ -12,18 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until this process may own a data folder that others wait for, too. A waiting process only reads the lease
- * files, and changes nothing. One per start of the broker.
+ * Waits until this process can take over a data directory that it shares with other processes. While waiting, it only
+ * reads the lease files. One instance per broker start.
  */
 public final class Standby {
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
     private static final long POLL_MILLIS = 250;
 
     /**
-     * This process owns the data folder as long as it has the lease.
+     * Ownership of the data directory, valid as long as the lease is held.
      *
      * @param folder the data of this epoch
-     * @param lease to be closed when nothing writes any more
+     * @param lease must be closed after the last write
      */
     public record Ownership(Path folder, Lease lease) {}
 
@@ -33,7 +33,7 @@ public final class Standby {
     private final FaultHandler faultHandler;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /** @param dataDirectory the folder, which must exist */
+    /** @param dataDirectory the data directory, which must already exist */
     public Standby(Path dataDirectory, StandbySettings settings, NodeClock clock, FaultHandler faultHandler) {
         this.dataDirectory = dataDirectory;
         this.settings = settings;
@@ -41,17 +41,17 @@ public final class Standby {
         this.faultHandler = faultHandler;
     }
 
-    /** Whether the data in this folder belongs to processes that take turns. */
+    /** Whether the directory is used with a standby. */
     public static boolean isSharedDirectory(Path dataDirectory) throws IOException {
         return FileTree.isDirectory(dataDirectory) && EpochDirectory.existsIn(dataDirectory);
     }
 
     /**
-     * Waits for the turn of this process, for as long as another one renews its lease.
+     * Acquires the directory, waiting for as long as another process keeps renewing its lease.
      *
-     * @param warmUp runs once if this process has to wait; it may take some seconds
-     * @throws IOException when the folder is missing or cannot be taken over
-     * @throws IllegalStateException when {@link #stop} was called
+     * @param warmUp runs once if this process has to wait; it may take a few seconds
+     * @throws IOException if the directory is missing or cannot be taken over
+     * @throws IllegalStateException if {@link #stop} was called
      */
     public Ownership awaitOwnership(Runnable warmUp) throws IOException, InterruptedException {
         if (!FileTree.isDirectory(dataDirectory)) {
@@ -100,7 +100,7 @@ public final class Standby {
         }
     }
 
-    /** Ends the wait. Any thread. */
+    /** Aborts the wait. May be called from any thread. */
     public void stop() {
         stopped.countDown();
     }

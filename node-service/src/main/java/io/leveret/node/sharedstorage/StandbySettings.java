@@ -3,11 +3,10 @@ package io.leveret.node.sharedstorage;
 import java.time.Duration;
 
 /**
- * How long a node owns the data folder without renewing its lease.
+ * Settings for the lease on a shared data directory.
  *
- * @param lease the owner must renew the lease within this time, or halts
- * @param margin a waiting process takes over when the lease was over for this long, because clocks do not run equally
- *     fast
- * @param owner tells people which process has the lease, such as its control address; one line
+ * @param lease the time within which the owner must renew the lease, or else halt
+ * @param margin how long a standby waits after the lease has expired, to allow for clock drift
+ * @param owner a one-line, human-readable description of this process, such as its control address
  */
 public record StandbySettings(Duration lease, Duration margin, String owner) {}

@@ -1,6 +1,6 @@
 /**
- * Lets several processes wait for one data folder on shared storage, of which one is the node. A lease tells whose turn
- * it is, and each owner gets a folder of its own with the data of the one before it.
+ * Failover on shared storage: several processes share one data directory, and a lease determines which of them runs the
+ * node. Each new owner gets its own subdirectory, initialised with the previous owner's data.
  */
 @NullMarked
 package io.leveret.node.sharedstorage;

@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a CONNECT frame agrees on, beside the login. Pure.
+ * The protocol version and heartbeat intervals negotiated by a CONNECT frame. Deterministic.
  *
- * @param sendMillis the interval of the node's heartbeats; 0: none
- * @param receiveMillis the interval of the client's heartbeats; 0: none
+ * @param sendMillis the interval of the node's heartbeats; 0 for none
+ * @param receiveMillis the interval of the client's heartbeats; 0 for none
  */
 record ConnectParameters(String version, long sendMillis, long receiveMillis) {
 
@@ -42,7 +42,7 @@ record ConnectParameters(String version, long sendMillis, long receiveMillis) {
         return millis == 0 ? 0 : Math.max(MIN_HEARTBEAT_MILLIS, millis);
     }
 
-    /** The frame as this version means it. */
+    /** Normalises a frame according to the negotiated version. */
     Frame normalise(Frame frame) {
         return version.equals(OLDEST_VERSION) ? frame.withTrimmedHeaders() : frame;
     }

@@ -5,10 +5,10 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * The header {@code destination}. Pure.
+ * A parsed {@code destination} header. Deterministic.
  *
- * @param exchange where a SEND goes, and what a subscription's own queue is bound to
- * @param key the routing key, or the name of the queue
+ * @param exchange the exchange that a SEND is published to, and that a subscription's dedicated queue is bound to
+ * @param key the routing key, or the queue name
  */
 record Destination(Kind kind, String exchange, String key) {
 
@@ -19,7 +19,7 @@ record Destination(Kind kind, String exchange, String key) {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     enum Kind {
-        /** {@code /queue/Q}, which its first use declares. */
+        /** {@code /queue/Q}, which is declared on first use. */
         QUEUE,
         /** {@code /amq/queue/Q} and {@code /reply-queue/Q}, which are never declared. */
         EXISTING_QUEUE,
@@ -27,7 +27,6 @@ record Destination(Kind kind, String exchange, String key) {
         EXCHANGE
     }
 
-    /** The destination of a SEND or a SUBSCRIBE. */
     static Destination of(Frame frame, String topicExchange) {
         String text = frame.header(Frame.DESTINATION);
         if (text == null) {
@@ -92,12 +91,12 @@ record Destination(Kind kind, String exchange, String key) {
         return StompException.nonFatal("Invalid destination", detail);
     }
 
-    /** Whether a subscription has a queue of its own. */
+    /** Whether a subscription to this destination gets a dedicated queue. */
     boolean needsDedicatedQueue() {
         return kind == Kind.TOPIC || kind == Kind.EXCHANGE;
     }
 
-    /** The header {@code destination} of a MESSAGE. */
+    /** Formats the {@code destination} header of a MESSAGE. */
     static String format(String exchange, String key) {
         if (exchange.isEmpty()) {
             return "/queue/" + escape(key);
@@ -119,7 +118,7 @@ record Destination(Kind kind, String exchange, String key) {
         return escaped.toString();
     }
 
-    /** The header {@code reply-to} of a MESSAGE: a destination for the answer. */
+    /** Formats the {@code reply-to} header of a MESSAGE as a destination that the client can send its reply to. */
     static String formatReplyTo(String replyTo) {
         return PREFIXES.stream().anyMatch(replyTo::startsWith) ? replyTo : REPLY_PREFIX + replyTo;
     }

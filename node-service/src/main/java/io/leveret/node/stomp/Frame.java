@@ -6,10 +6,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame from a client.
+ * A frame received from a client.
  *
- * @param headers in their order, without escapes. Of repeated headers the first counts
- * @param memoryBytes its approximate size in memory
+ * @param headers the unescaped headers, in order. If a header is repeated, the first value is used
+ * @param memoryBytes the frame's approximate size in memory
  */
 record Frame(String command, Map<String, String> headers, byte[] body, int memoryBytes) {
 
@@ -23,7 +23,7 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
         return headers.get(name);
     }
 
-    /** @return {@code defaultValue} unless the header is true or false */
+    /** Returns a boolean header, or {@code defaultValue} if it is missing or is neither true nor false. */
     boolean booleanHeader(String name, boolean defaultValue) {
         return switch (headers.getOrDefault(name, "")) {
             case "true", "True" -> true;
@@ -32,7 +32,7 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
         };
     }
 
-    /** A header that is a number from {@code min} to {@code max}; null if it is missing. */
+    /** Returns an integer header, or null if it is missing. Throws if it is outside the given range. */
     @Nullable
     Long longHeader(String name, long min, long max) {
         String text = headers.get(name);
@@ -45,21 +45,23 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
                 return number;
             }
         } catch (NumberFormatException e) {
-            // refused below
+            // rejected below
         }
         String range = max == Long.MAX_VALUE ? "" : " from " + min + " to " + max;
         throw StompException.nonFatal(
                 "Invalid header", "'" + name + "' must be a whole number" + range + ", but is '" + text + "'.");
     }
 
-    /** Clients of STOMP 1.0 may write spaces after the colon. */
+    /** Strips leading spaces from header values, which STOMP 1.0 clients may write after the colon. */
     Frame withTrimmedHeaders() {
         Map<String, String> trimmed = new LinkedHashMap<>(headers);
         trimmed.replaceAll((name, value) -> value.stripLeading());
         return new Frame(command, trimmed, body, memoryBytes);
     }
 
-    /** Names and ids are short strings of AMQP. @param description how the error calls the text */
+    /**
+     * Checks that a name or id fits into an AMQP short string. {@code description} describes it in the error message.
+     */
     static String requireShortString(String description, String text) {
         if (!ShortString.fits(text)) {
             throw StompException.nonFatal(
@@ -68,7 +70,7 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
         return text;
     }
 
-    /** Leaves the headers out, because one may be a passcode. */
+    /** Omits the headers, because they may contain a passcode. */
     @Override
     public String toString() {
         return "Frame[" + command + "]";

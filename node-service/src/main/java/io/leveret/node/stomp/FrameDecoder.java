@@ -11,20 +11,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Splits the bytes of a connection into frames. As in RabbitMQ, escapes and CRLF count in every version and every frame.
- * No error repeats a line of the client, because that may be a passcode. One thread.
+ * Decodes a connection's bytes into frames. As in RabbitMQ, escapes and CRLF are recognised in all versions and frames.
+ * Error messages never quote the client's input, which may contain a passcode. Not thread-safe.
  *
- * <p>Bound: {@link #MAX_HEADER_SECTION_BYTES} and one body. The body grows with the bytes that arrive, and needs memory of the
- * {@link MessagePool} once it is not small.
+ * <p>Bound: {@link #MAX_HEADER_SECTION_BYTES} and one body. The body buffer grows as bytes arrive, and reserves memory
+ * from the {@link MessagePool} once it exceeds the small-message size.
  */
 final class FrameDecoder implements IncomingBodies.BodyListener {
 
-    /** For the command and all headers. A token fits, and so do the properties into one frame of AMQP. */
+    /** Limit for the command and headers. A token fits, and the resulting properties fit in one AMQP frame. */
     static final int MAX_HEADER_SECTION_BYTES = 64 << 10;
 
     static final int MAX_HEADERS = 256;
 
-    /** What the entry of a header takes in memory, beside its text. */
+    /** Memory overhead of a header entry, excluding its text. */
     private static final int HEADER_OVERHEAD_BYTES = 128;
 
     private static final int MAX_COMMAND_LENGTH = 32;
@@ -42,12 +42,12 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
     private Map<String, String> headers = new LinkedHashMap<>();
     private int headerSectionBytes;
 
-    /** How many bytes of an incomplete line have been searched for its end. */
+    /** The number of bytes of an incomplete line that have already been scanned for the line end. */
     private int scannedBytes;
 
     private boolean isInBody;
 
-    /** The content-length; -1 if a NUL ends the body. */
+    /** The content-length, or -1 if the body is terminated by NUL. */
     private int contentLength;
 
     private byte[] body = EMPTY;
@@ -59,20 +59,20 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
     interface Listener {
 
-        /** The command of a frame has arrived. */
+        /** Called when the command line of a frame has been read. */
         void onCommand(String command);
 
         void onFrame(Frame frame);
 
-        /** The decoder ignores all further bytes. */
+        /** Called on a decoding error. The decoder ignores all further input. */
         void onMalformedFrame(StompException error);
 
-        /** Whether the next frame must stay in the buffer. */
+        /** Whether decoding is paused, leaving the next frame in the buffer. */
         default boolean isPaused() {
             return false;
         }
 
-        /** Whether a frame whose body has not arrived yet would go to a stalled queue. */
+        /** Whether a frame whose body is still incomplete would be routed to a stalled queue. */
         default boolean isDestinationStalled(Frame partialFrame) {
             return false;
         }
@@ -84,7 +84,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         IncomingBodies.Reservation reserve(int bytes, IncomingBodies.BodyListener listener);
     }
 
-    /** @param limitName the setting behind {@code maxBodyBytes} */
+    /** @param limitName the name of the setting that defines {@code maxBodyBytes}, for error messages */
     FrameDecoder(Listener listener, BodyAllocator allocator, int maxBodyBytes, String limitName) {
         this.listener = listener;
         this.allocator = allocator;
@@ -92,7 +92,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         this.limitName = limitName;
     }
 
-    /** Takes all bytes but those of an incomplete line, or until the listener is paused. */
+    /** Consumes all input except an incomplete line. Stops early if the listener is paused. */
     void decode(ByteBuf in) {
         boolean canContinue = true;
         while (canContinue && !isClosed && in.isReadable() && !listener.isPaused()) {
@@ -138,7 +138,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         return true;
     }
 
-    /** Heartbeats, and the second NUL that some clients send. */
+    /** Matches heartbeats, and the second NUL that some clients send. */
     private static boolean isBetweenFrames(byte next) {
         return next == '\n' || next == '\r' || next == 0;
     }
@@ -151,7 +151,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
         return text;
     }
 
-    /** A web page can make a browser post frames to any port, so a line of HTTP must end the connection. */
+    /** Validates the command. HTTP requests must be rejected, because a web page can post frames to any port. */
     private void startFrame(String line) {
         boolean isCommand = line.length() <= MAX_COMMAND_LENGTH;
         for (int i = 0; i < line.length() && isCommand; i++) {
@@ -210,7 +210,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
                 return length;
             }
         } catch (NumberFormatException e) {
-            // refused below
+            // rejected below
         }
         throw malformed("'content-length' is not a number of bytes.");
     }
@@ -277,7 +277,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
     @Override
     public void onBodyGranted() {
-        // The socket is read again, and the body grows with it.
+        // Nothing to do: reading resumes, and the body buffer grows as bytes arrive.
     }
 
     @Override

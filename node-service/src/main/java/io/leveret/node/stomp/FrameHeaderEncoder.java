@@ -3,7 +3,7 @@ package io.leveret.node.stomp;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the command and the headers of a frame for a client. Pure. */
+/** Encodes the command and headers of an outgoing frame. Deterministic. */
 final class FrameHeaderEncoder {
 
     private final StringBuilder text = new StringBuilder(256);
@@ -12,7 +12,7 @@ final class FrameHeaderEncoder {
         text.append(command).append('\n');
     }
 
-    /** @param value null adds nothing */
+    /** Adds a header, unless the value is null. */
     FrameHeaderEncoder add(String name, @Nullable String value) {
         if (value != null) {
             appendEscaped(name);
@@ -31,7 +31,7 @@ final class FrameHeaderEncoder {
                 case ':' -> "\\c";
                 case '\n' -> "\\n";
                 case '\r' -> "\\r";
-                case '\0' -> "\uFFFD"; // it has no escape, and would end the frame
+                case '\0' -> "\uFFFD"; // NUL has no escape, and would terminate the frame
                 default -> null;
             };
             if (escaped != null) {
@@ -42,7 +42,7 @@ final class FrameHeaderEncoder {
         text.append(start == 0 ? raw : raw.substring(start));
     }
 
-    /** Everything before the body. Called once. */
+    /** Returns the encoded command and headers, including the blank line. Must be called only once. */
     byte[] toBytes(int bodyBytes) {
         if (bodyBytes > 0) {
             text.append(Frame.CONTENT_LENGTH).append(':').append(bodyBytes).append('\n');

@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Encodes the frames of one connection into its {@link SendBuffer}. Each buffer ends where a WebSocket fragment ends, so a
- * pong may come between any two. Used on the connection's event loop.
+ * Encodes one connection's frames into its {@link SendBuffer}. Buffers end on WebSocket fragment boundaries, so that a
+ * pong can be sent between any two. Used on the connection's event loop.
  */
 final class FrameOutput {
 
@@ -87,7 +87,7 @@ final class FrameOutput {
         return offset + length;
     }
 
-    /** Sends what is left, and then the end of the stream. */
+    /** Flushes the remaining output, and then closes the stream. */
     void close() {
         if (!isClosed) {
             isClosed = true;
@@ -96,7 +96,7 @@ final class FrameOutput {
         }
     }
 
-    /** The socket is closed. */
+    /** Discards pending output after the socket has closed. */
     void discard() {
         isClosed = true;
         out.discard();

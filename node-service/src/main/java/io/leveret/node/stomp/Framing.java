@@ -6,17 +6,17 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What surrounds the frames that a client is sent. Over a WebSocket, each is one message. Its few header bytes (RFC 6455,
- * section 5.2) go straight into the send buffer, so that a batch needs one write, and a large body no second copy. Pure.
+ * The transport framing of outgoing STOMP frames. Over WebSocket, each frame is one message. Its header (RFC 6455,
+ * section 5.2) is written directly into the send buffer, so that a batch needs one write and a large body is not copied
+ * again. Deterministic.
  */
 public enum Framing {
-    /** Nothing: TCP or TLS. */
+    /** No framing: plain TCP or TLS. */
     NONE,
-    /** Text messages, but binary ones for bodies that are not UTF-8, on which a browser would disconnect. */
+    /** Text messages. Bodies that are not UTF-8 are sent as binary, or a browser would disconnect. */
     TEXT,
     BINARY;
 
-    /** The header of a fragment has at most this size. */
     static final int MAX_HEADER_BYTES = 10;
 
     static final int CONTINUATION_OPCODE = 0;
@@ -29,14 +29,14 @@ public enum Framing {
     private static final int TEXT_OPCODE = 1;
     private static final int NORMAL_CLOSURE = 1000;
 
-    /** For the first fragment of a frame with this body. */
+    /** Returns the opcode for the first fragment of a frame with the given body. */
     int opcode(byte[] body) {
         return this == TEXT && ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8)
                 ? TEXT_OPCODE
                 : BINARY_OPCODE;
     }
 
-    /** Begins a fragment of so many bytes. */
+    /** Writes the header of a fragment with the given payload size. */
     void writeHeader(ByteBuf out, int opcode, int bytes, boolean isLast) {
         if (this == NONE) {
             return;
@@ -51,7 +51,6 @@ public enum Framing {
         }
     }
 
-    /** The last bytes of a connection. */
     void writeClose(ByteBuf out) {
         if (this != NONE) {
             writeHeader(out, CLOSE_OPCODE, Short.BYTES, true);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Converts between the headers of SEND and MESSAGE, and the properties of a message, as RabbitMQ does. Pure. */
+/** Converts between STOMP headers and AMQP message properties, as RabbitMQ does. Deterministic. */
 final class MessageHeaders {
 
     static final String REPLY_TO = "reply-to";
@@ -48,15 +48,14 @@ final class MessageHeaders {
     private static final Set<String> STANDARD_HEADERS = Set.of(PERSISTENT, PRIORITY, TIMESTAMP, Frame.DESTINATION);
 
     /**
-     * Only the node sets these in a MESSAGE. Many clients take the last of repeated headers, so a publisher could otherwise
-     * forge them. It has checked {@code user-id}.
+     * Headers that only the node may set in a MESSAGE. Many clients use the last of repeated headers, so a publisher
+     * could otherwise forge them. {@code user-id} is included because the node has validated that property.
      */
     private static final Set<String> RESERVED =
             Set.of(SUBSCRIPTION, Frame.DESTINATION, MESSAGE_ID, REDELIVERED, ACK, Frame.CONTENT_LENGTH, "user-id");
 
     private MessageHeaders() {}
 
-    /** The message of a SEND. */
     static Message toMessage(Destination destination, Frame frame) {
         MessagePropertiesBuilder properties = MessageProperties.builder();
         Map<String, String> customHeaders = new LinkedHashMap<>();
@@ -86,7 +85,7 @@ final class MessageHeaders {
         return new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());
     }
 
-    /** Adds the properties of a message, and those of its headers that are strings or integers. */
+    /** Adds a message's properties, and its string and integer headers, to a MESSAGE frame. */
     static void addTo(FrameHeaderEncoder encoder, Message message) {
         MessageProperties properties = MessageProperties.of(CcHeaders.withoutBcc(message.header()));
         STRING_PROPERTIES.forEach((name, property) -> {
@@ -112,7 +111,7 @@ final class MessageHeaders {
         });
     }
 
-    /** A name as clients such as stompjs read it. They trim more than {@link String#strip} does. */
+    /** Trims a header name the way clients such as stompjs do, which removes more than {@link String#strip}. */
     private static String trimLikeClient(String name) {
         int start = 0;
         int end = name.length();

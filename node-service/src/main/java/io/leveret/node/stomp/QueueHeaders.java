@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the queue that a frame asks for from its headers, with RabbitMQ's defaults and names. Pure. */
+/** Derives a queue declaration from a frame's headers, using RabbitMQ's defaults and queue names. Deterministic. */
 final class QueueHeaders {
 
     static final String NAME_PREFIX = "stomp-subscription";
@@ -21,7 +21,7 @@ final class QueueHeaders {
     private static final List<String> STRING_ARGUMENTS =
             List.of("x-dead-letter-exchange", "x-dead-letter-routing-key", "x-queue-type");
 
-    /** In Erlang's external term format: the version, and a tuple of two. */
+    /** The version byte and the header of a 2-tuple, in Erlang's external term format. */
     private static final byte[] TUPLE_PREFIX = {(byte) 0x83, 0x68, 2};
 
     private static final int EMPTY_STRING_TAG = 0x6a;
@@ -55,12 +55,12 @@ final class QueueHeaders {
                 arguments);
     }
 
-    /** Whether a SUBSCRIBE or an UNSUBSCRIBE is about a durable subscription. */
+    /** Whether a SUBSCRIBE or UNSUBSCRIBE refers to a durable subscription. */
     static boolean isDurable(Frame frame) {
         return frame.booleanHeader("durable", false) || frame.booleanHeader("persistent", false);
     }
 
-    /** The name of a subscription's own queue; null if any new name will do. */
+    /** The name of a subscription's dedicated queue, or null if a name should be generated. */
     static @Nullable String fixedName(Destination destination, Frame frame) {
         String explicitName = frame.header("x-queue-name");
         if (explicitName != null) {
@@ -73,7 +73,7 @@ final class QueueHeaders {
         return id != null && isDurable(frame) ? durableName(destination.key(), id) : null;
     }
 
-    /** RabbitMQ hashes the Erlang term {@code {Key, Id}}. With any other name, a migrated subscriber would lose its backlog. */
+    /** Hashes the Erlang term {@code {Key, Id}} like RabbitMQ, so that migrated subscribers keep their backlog. */
     static String durableName(String key, String id) {
         ByteArrayOutputStream term = new ByteArrayOutputStream();
         term.writeBytes(TUPLE_PREFIX);

@@ -5,10 +5,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the answers to a client in the order of its frames. Each waits until all earlier SENDs are confirmed, so a RECEIPT
- * also covers the SENDs before it that asked for none. Nothing follows a SEND that a queue has refused. Pure.
+ * Sends responses to a client in the order of its frames. Each response waits until all earlier SENDs are confirmed, so
+ * a RECEIPT also covers earlier SENDs that did not request one. No responses follow a SEND that a queue has refused.
+ * Deterministic.
  *
- * <p>Bound: the channel takes no further frame while {@link #isFull}.
+ * <p>Bound: the channel accepts no more frames while {@link #isFull}.
  */
 final class Receipts {
 
@@ -18,10 +19,10 @@ final class Receipts {
     private final Client client;
     private final ArrayDeque<PendingResponse> pending = new ArrayDeque<>();
 
-    /** SENDs that were answered before an earlier one. */
+    /** SENDs that were confirmed out of order. */
     private final TreeSet<Long> outOfOrderConfirms = new TreeSet<>();
 
-    /** SENDs have the numbers of their publisher confirms: 1, 2, 3 … */
+    /** The number of SENDs so far, which is also the publisher confirm number of the latest one. */
     private long sendCount;
 
     private long confirmedUpTo;
@@ -36,14 +37,14 @@ final class Receipts {
         void onSendRefused(String destination, @Nullable String receipt);
     }
 
-    /** An answer that is due when so many SENDs are answered. */
+    /** A response that becomes due once the first {@code sendCount} SENDs are confirmed or refused. */
     private record PendingResponse(long sendCount, int bytes, Runnable response) {}
 
     Receipts(Client client) {
         this.client = client;
     }
 
-    /** A SEND was passed to its queues. */
+    /** Called after a SEND has been passed to its queues. */
     void onSend(String destination, @Nullable String receipt) {
         long sequence = ++sendCount;
         enqueue(destination.length() + (receipt == null ? 0 : receipt.length()), () -> {
@@ -56,7 +57,7 @@ final class Receipts {
         });
     }
 
-    /** Answers any other frame, now or later. @param textLength of the text that the answer holds */
+    /** Runs a response once earlier SENDs are confirmed. {@code textLength} is the size of its retained text. */
     void enqueue(int textLength, Runnable response) {
         if (isFailed) {
             return;
@@ -69,7 +70,7 @@ final class Receipts {
         }
     }
 
-    /** Notes a publisher confirm. {@link #flush} must follow. */
+    /** Records a publisher confirm. The caller must then call {@link #flush}. */
     void onConfirm(long sequence, boolean isMultiple, boolean isConfirmed) {
         if (!isConfirmed) {
             firstRefused = Math.min(firstRefused, isMultiple ? confirmedUpTo + 1 : sequence);
@@ -85,7 +86,7 @@ final class Receipts {
         }
     }
 
-    /** Gives the answers that are due. */
+    /** Sends the responses that have become due. */
     void flush() {
         while (!isFailed && !pending.isEmpty() && pending.element().sendCount <= confirmedUpTo) {
             PendingResponse entry = pending.remove();

@@ -5,7 +5,7 @@ import io.leveret.node.clients.PublisherBlocker;
 import io.leveret.node.clients.channel.ChannelPublisher;
 import java.util.concurrent.CompletionStage;
 
-/** Takes the SEND frames of one connection to its publisher. Used on the connection's event loop. */
+/** Passes a connection's SEND frames to its publisher. Used on the connection's event loop. */
 final class SendFrameHandler {
 
     private final Session session;
@@ -53,7 +53,7 @@ final class SendFrameHandler {
         }
     }
 
-    /** A message of a transaction is checked now, so that no commit fails halfway for it. It is routed at the commit. */
+    /** A transactional message is routed at commit, but validated now, so that no commit fails halfway. */
     private void send(Destination destination, Frame frame, Message message, boolean isTransactional) {
         publisherBlock.onPublishStarted();
         CompletionStage<Void> unblocked = publisherBlock.whenUnblocked();

@@ -3,20 +3,20 @@ package io.leveret.node.stomp;
 import io.leveret.node.clients.channel.ChannelContext;
 import java.util.List;
 
-/** The channel of a STOMP connection, as its parts see it. Used on the connection's event loop. */
+/** The operations that a STOMP connection's channel offers to its components. Used on the connection's event loop. */
 interface Session extends ChannelContext {
 
-    /** The header {@code session} of CONNECTED. */
+    /** The value of the {@code session} header in CONNECTED. */
     String id();
 
     String version();
 
-    /** Sends the RECEIPT of a frame, if it asks for one. */
+    /** Sends the RECEIPT for a frame, if it requested one. */
     void completeFrame(Frame frame);
 
-    /** Suspends the channel until all its SENDs are confirmed. After a refusal it never goes on. */
+    /** Suspends the channel until all its SENDs are confirmed. If one is refused, the channel never resumes. */
     void afterConfirms(Runnable continuation);
 
-    /** Runs these steps before the frames that wait. */
+    /** Runs these steps ahead of any queued frames. */
     void runFirst(List<Runnable> steps);
 }

@@ -7,8 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Declares the queues behind {@code /queue/} for one connection: at their first use, and again when they have been deleted,
- * so that no message with a RECEIPT goes nowhere. Used on the connection's event loop. Bound: {@link #MAX_CACHED_DECLARATIONS}.
+ * Declares the queues of {@code /queue/} destinations for one connection: on first use, and again after a deletion, so
+ * that no message is dropped despite its RECEIPT. Used on the connection's event loop. Bound:
+ * {@link #MAX_CACHED_DECLARATIONS} declarations.
  */
 final class SharedQueues {
 
@@ -17,7 +18,7 @@ final class SharedQueues {
     private final ConnectionContext context;
     private final ChannelQueues queues;
 
-    /** Later frames need not repeat the arguments of a queue. */
+    /** LRU cache of declarations, so that later frames need not repeat a queue's arguments. */
     private final Map<String, QueueDeclaration> declarations = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, QueueDeclaration> eldest) {
@@ -30,7 +31,7 @@ final class SharedQueues {
         this.queues = queues;
     }
 
-    /** Goes on at once for other kinds of destinations. */
+    /** Declares the queue if necessary, then runs the callback. For other kinds of destination, runs it immediately. */
     void ensureDeclared(Destination destination, Frame frame, Runnable onReady) {
         if (destination.kind() != Destination.Kind.QUEUE) {
             onReady.run();

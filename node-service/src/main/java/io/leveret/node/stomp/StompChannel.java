@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one channel of a connection that has logged in. It runs the frames one after the other, and is always in confirm
+ * The single channel of an authenticated STOMP connection. It processes frames sequentially, and is always in confirm
  * mode. Used on the connection's event loop.
  */
 final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Client {
 
     private static final Logger LOG = LoggerFactory.getLogger(StompChannel.class);
 
-    /** How long an ERROR that closes the connection waits for the RECEIPTs before it. */
+    /** Maximum time for which a fatal ERROR waits for the preceding RECEIPTs. */
     private static final long ERROR_FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConnectionContext context;
@@ -46,7 +46,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private final Subscriptions subscriptions;
     private final SendFrameHandler sendHandler;
 
-    /** Of the frame that an error is about. The frame is not kept, because an idle connection would hold its body. */
+    /** For error reports. The frame itself is not retained, or an idle connection would hold its body. */
     private @Nullable String currentReceipt;
 
     private @Nullable String currentTransaction;
@@ -57,16 +57,16 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private boolean isClosed;
     private long lastUsedMillis;
 
-    /** The connection as its channel sees it. */
+    /** The operations that the channel needs from its connection. */
     interface Host {
 
-        /** Whether the client has closed the socket. Its last frames still run. */
+        /** Whether the client has closed the socket. Frames that were already received are still processed. */
         boolean isDisconnected();
 
-        /** Whether the connection has ended, and its exclusive queues are being deleted. Any thread. */
+        /** Whether the connection has closed, and its exclusive queues are being deleted. Thread-safe. */
         boolean isConnectionClosed();
 
-        /** The client has sent DISCONNECT, and all its SENDs are confirmed. */
+        /** Called when the client has sent DISCONNECT, and all its SENDs are confirmed. */
         void onDisconnectFrame(@Nullable String receipt);
 
         /** Sends the ERROR, and closes the connection. */
@@ -98,7 +98,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         lastUsedMillis = context.clock().currentTimeMillis();
     }
 
-    /** @param onAdmitted runs when the limits for channels have let this one in */
+    /** @param onAdmitted runs once the channel has passed the channel limits */
     void open(Runnable onAdmitted) {
         if (isOpen()) {
             scheduleTimeoutCheck();
@@ -121,7 +121,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         }
     }
 
-    /** Runs the task after the frames that have arrived, unless one of them closes the connection. */
+    /** Runs the task after the frames received so far, unless one of them closes the connection. */
     void afterFrames(Runnable task) {
         commands.offer(
                 (Runnable) () -> {
@@ -165,7 +165,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         }
     }
 
-    /** An error within a transaction closes the connection, because its COMMIT would publish only a part. */
+    /** An error in a transaction closes the connection, because a later COMMIT would be incomplete. */
     @Override
     public void onCommandFailed(Throwable cause) {
         StompException error = StompException.of(cause).withHeader("receipt-id", currentReceipt);
@@ -184,7 +184,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
                 error.detail().length() + String.valueOf(currentReceipt).length(), () -> out.sendError(error));
     }
 
-    /** Takes no further frame, and closes the connection after the RECEIPTs of the earlier ones. */
+    /** Stops accepting frames, and closes the connection once the pending RECEIPTs are sent. */
     void fail(StompException error) {
         if (commands.isOpen()) {
             commands.close();
@@ -249,7 +249,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         commands.runFirst(steps);
     }
 
-    /** The answers follow when the publisher has reported all its confirms, because they may lead to further publishes. */
+    /** Defers the responses until all confirms are reported, because responses may trigger more publishes. */
     @Override
     public void confirm(long tag, boolean isMultiple, boolean isConfirmed) {
         receipts.onConfirm(tag, isMultiple, isConfirmed);
@@ -286,7 +286,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         return subscriptions.get(consumerTag);
     }
 
-    /** RabbitMQ leaves the connection open, and many clients then wait for ever. After a close they subscribe again. */
+    /** Closes the connection, so that the client resubscribes. With RabbitMQ, many clients wait forever. */
     @Override
     public void onConsumerCancelled(String consumerTag) {
         StompSubscription subscription = subscriptions.get(consumerTag);
@@ -312,13 +312,12 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         publisherBlock.onAlarmCleared();
     }
 
-    /** The socket accepts more bytes again. */
     void onWritable() {
         commands.drain();
         channel.consumers().onWritable();
     }
 
-    /** The queues get back what is unsettled. Any number of times. */
+    /** Closes the channel, and requeues unsettled deliveries. Idempotent. */
     void close() {
         if (!isClosed) {
             isClosed = true;

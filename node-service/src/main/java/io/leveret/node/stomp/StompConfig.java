@@ -4,12 +4,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of STOMP, over any transport.
+ * The STOMP settings, for all transports.
  *
- * @param server the header of CONNECTED; null hides it
- * @param defaultLogin for a CONNECT without a login or a passcode; null: there is none
- * @param requeuesByDefault for a NACK without the header {@code requeue}
- * @param settleTimeoutMillis a connection is closed when a delivery stays unsettled for longer; 0: never
+ * @param server the {@code server} header of CONNECTED; null to omit it
+ * @param defaultLogin used for a CONNECT without a login or passcode; null if there is none
+ * @param requeuesByDefault whether a NACK without a {@code requeue} header requeues
+ * @param settleTimeoutMillis a connection is closed if a delivery stays unsettled for longer; 0 for no limit
  */
 public record StompConfig(
         @Nullable String server,
@@ -20,7 +20,7 @@ public record StompConfig(
         Duration loginTimeout,
         long settleTimeoutMillis) {
 
-    /** The headers {@code login} and {@code passcode}. The passcode is never printed. */
+    /** The {@code login} and {@code passcode} headers. The passcode is never printed. */
     public record Passcode(String login, String passcode) {
 
         @Override

@@ -35,12 +35,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection. Used on the event loop of its socket.
+ * One STOMP client connection. Used on the event loop of its socket.
  *
- * <p>Unlike in AMQP, a client may send frames without waiting for any answer, and then close its socket. So the connection
- * outlives its socket until the frames that have arrived are done, or its {@link DrainTimeout} expires.
+ * <p>Unlike in AMQP, a client may send frames without waiting for any response, and then close its socket. The
+ * connection therefore outlives its socket until all received frames are processed, or its {@link DrainTimeout}
+ * expires.
  *
- * <p>Bound: before the login, {@link #MAX_PRE_LOGIN_BYTES} are decoded. The {@link ReadingGate} bounds what is read after it.
+ * <p>Bound: at most {@link #MAX_PRE_LOGIN_BYTES} are decoded before login. After that, the {@link ReadingGate} bounds
+ * the input.
  */
 final class StompConnection
         implements ClientProtocol.Connection,
@@ -52,7 +54,7 @@ final class StompConnection
 
     private static final Logger LOG = LoggerFactory.getLogger(StompConnection.class);
 
-    /** No body of this size needs memory of the pool. */
+    /** Small enough that no body received before login needs memory from the pool. */
     private static final int MAX_PRE_LOGIN_BYTES =
             Math.min(FrameDecoder.MAX_HEADER_SECTION_BYTES, MessagePool.SMALL_BYTES);
 
@@ -77,7 +79,7 @@ final class StompConnection
     private final CompletableFuture<Void> closeFuture = new CompletableFuture<>();
     private final long connectedAtMillis;
 
-    /** The frames behind CONNECT that arrive before the login has succeeded. */
+    /** Frames that were pipelined after CONNECT, buffered until the login succeeds. */
     private final List<Frame> preLoginFrames = new ArrayList<>();
 
     private State state = State.NEW;
@@ -94,13 +96,13 @@ final class StompConnection
     private @Nullable StompChannel channel;
 
     private enum State {
-        /** The client has to send CONNECT. */
+        /** Waiting for CONNECT. */
         NEW,
         LOGGING_IN,
         RUNNING,
-        /** After DISCONNECT, while the exclusive queues are deleted. */
+        /** DISCONNECT was received, and the exclusive queues are being deleted. */
         LEAVING,
-        /** The last frame is sent. What still arrives is read and ignored, or the client would get a reset in its place. */
+        /** The last frame was sent. Further input is discarded, or the client could get a TCP reset instead. */
         CLOSING
     }
 
@@ -265,7 +267,7 @@ final class StompConnection
         startHeartbeat(connectParameters.receiveMillis(), () -> {}, readingGate::isReading);
     }
 
-    /** Each direction has its own interval. */
+    /** Starts the heartbeat timer for one direction, because each has its own interval. */
     private void startHeartbeat(long intervalMillis, Runnable send, BooleanSupplier shouldDetectSilence) {
         if (intervalMillis > 0 && state == State.RUNNING && !isDisconnected) {
             HeartbeatTimer timer = new HeartbeatTimer(
@@ -280,7 +282,7 @@ final class StompConnection
         }
     }
 
-    /** Deletes the exclusive queues before the RECEIPT, because the client may declare them again at once. */
+    /** Deletes the exclusive queues before sending the RECEIPT, because the client may redeclare them immediately. */
     @Override
     public void onDisconnectFrame(@Nullable String receipt) {
         LOG.info("{} connection {} closed by its client", transport.name(), name());

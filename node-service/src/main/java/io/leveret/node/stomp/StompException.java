@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The content of an ERROR frame. {@code getMessage()} is its body. */
+/** An error that is reported to the client as an ERROR frame, with {@code getMessage()} as its body. */
 final class StompException extends RuntimeException {
 
     private final String title;
@@ -22,17 +22,16 @@ final class StompException extends RuntimeException {
         this.headers = headers;
     }
 
-    /** One frame is ignored, and the connection stays open, as in RabbitMQ. */
+    /** Creates a non-fatal error: the frame is ignored and the connection stays open, as in RabbitMQ. */
     static StompException nonFatal(String title, String detail) {
         return new StompException(title, detail, false, Map.of());
     }
 
-    /** The connection closes. */
     static StompException fatal(String title, String detail) {
         return new StompException(title, detail, true, Map.of());
     }
 
-    /** An error that RabbitMQ names by its AMQP reply code, such as {@code NOT_FOUND}. The connection closes. */
+    /** Creates a fatal error that is named after an AMQP reply code such as {@code NOT_FOUND}, as in RabbitMQ. */
     static StompException ofCode(String code, String reason) {
         return fatal(code.toLowerCase(Locale.ROOT), code + " - " + reason);
     }
@@ -45,7 +44,7 @@ final class StompException extends RuntimeException {
         return ofCode(refusal.kind().name(), String.valueOf(refusal.getMessage()));
     }
 
-    /** @param value null adds nothing */
+    /** Returns a copy with an additional header, or this exception if the value is null. */
     StompException withHeader(String header, @Nullable String value) {
         if (value == null) {
             return this;
@@ -55,7 +54,7 @@ final class StompException extends RuntimeException {
         return new StompException(title, detail(), isFatal, extendedHeaders);
     }
 
-    /** The header {@code message}. */
+    /** The value of the {@code message} header. */
     String title() {
         return title;
     }
@@ -72,7 +71,7 @@ final class StompException extends RuntimeException {
         return headers;
     }
 
-    /** On one line, whatever the client has sent. */
+    /** Formats the error as a single sanitised line, because it may contain client input. */
     String forLog() {
         return ClientLogin.sanitizeForLog(title + ": " + detail());
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The way from a CONNECT frame into a vhost. Used on the connection's event loop. */
+/** Authenticates a CONNECT frame, and admits the client to a vhost. Used on the connection's event loop. */
 final class StompLogin implements ClientLogin.LoginCallback {
 
     private static final String BAD_CONNECT = "Bad CONNECT";
@@ -25,7 +25,7 @@ final class StompLogin implements ClientLogin.LoginCallback {
     private final LoginDelay loginDelay;
     private String mechanism = "PLAIN";
 
-    /** The connection as its login sees it. */
+    /** Callbacks to the connection that is logging in. */
     interface Host {
 
         boolean isLoggingIn();
@@ -43,7 +43,7 @@ final class StompLogin implements ClientLogin.LoginCallback {
                 server.services().authenticator(), endpoints.remote().getAddress(), executor, server.clock());
     }
 
-    /** @param onOverload closes the socket when too many refusals are being delayed */
+    /** @param onOverload closes the socket if too many rejected logins are already being delayed */
     void start(Frame connectFrame, Transport transport, String defaultVhost, Runnable onOverload) {
         Map<String, String> credentialHeaders = transport.ignoresLogin() ? Map.of() : connectFrame.headers();
         StompConfig.Passcode defaultLogin = transport.defaultLogin();
@@ -83,7 +83,7 @@ final class StompLogin implements ClientLogin.LoginCallback {
 
     @Override
     public void refuse(ClientLogin.RejectionReason kind, String reason) {
-        // Many clients send the name of the server, as the specification suggests.
+        // Many clients send the server's host name in this header, as the specification suggests.
         String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
         host.close(StompException.fatal(BAD_CONNECT, reason + hint));
     }
@@ -97,7 +97,7 @@ final class StompLogin implements ClientLogin.LoginCallback {
         return clientLogin;
     }
 
-    /** The connection ends, and no longer counts for limits. Any number of times. */
+    /** Cancels any delayed rejection, and releases the connection's permit. Idempotent. */
     void close() {
         loginDelay.cancel();
         clientLogin.release();

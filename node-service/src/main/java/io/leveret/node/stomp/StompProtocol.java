@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * STOMP over TCP and TLS.
  *
- * @param isImplicitConnect a client may begin without CONNECT
- * @param isCertificateLogin a CONNECT without a login logs in as the user of the client's certificate
+ * @param isImplicitConnect whether a client may omit CONNECT
+ * @param isCertificateLogin whether a CONNECT without a login authenticates as the user of the client certificate
  */
 public record StompProtocol(
         StompConfig config,

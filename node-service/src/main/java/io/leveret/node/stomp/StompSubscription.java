@@ -6,7 +6,10 @@ import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One subscription: writes its MESSAGE frames, and knows what a cumulative ACK covers. Used on the connection's event loop. */
+/**
+ * Writes the MESSAGE frames of one subscription, and tracks what a cumulative ACK covers. Used on the connection's
+ * event loop.
+ */
 final class StompSubscription implements ChannelContext.DeliveryWriter {
 
     static final String SEPARATOR = "@@";
@@ -18,12 +21,12 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
     private final String idPrefix;
     private final boolean hasAckHeader;
 
-    /** The tags of unsettled deliveries in the mode {@code client}, ascending. Bound: the prefetch. */
+    /** The tags of unsettled deliveries in {@code client} mode, ascending. Bound: the prefetch. */
     private final ArrayDeque<Long> unsettled = new ArrayDeque<>(0);
 
     enum AckMode {
         AUTO,
-        /** An ACK or NACK covers the earlier messages of the subscription, too. */
+        /** An ACK or NACK also covers all earlier messages of the subscription. */
         CLIENT,
         CLIENT_INDIVIDUAL;
 
@@ -41,7 +44,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         }
     }
 
-    /** @param id null for a subscription of STOMP 1.0 that has none */
+    /** @param id null for a STOMP 1.0 subscription without an id */
     StompSubscription(
             Session session,
             FrameOutput out,
@@ -66,7 +69,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         return destination;
     }
 
-    /** Empty unless the mode is {@code client}. */
+    /** The tags of unsettled deliveries. Only tracked in {@code client} mode. */
     Iterable<Long> unsettled() {
         return unsettled;
     }
@@ -87,7 +90,7 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
         out.send(headers, message.body());
     }
 
-    /** Settles a delivery and, in the mode {@code client}, the earlier ones of this subscription, but of no other. */
+    /** Settles a delivery and, in {@code client} mode, all earlier deliveries of this subscription only. */
     void settle(long tag, LongConsumer settleOne) {
         if (unsettled.contains(tag)) {
             for (long each = unsettled.remove(); each != tag; each = unsettled.remove()) {

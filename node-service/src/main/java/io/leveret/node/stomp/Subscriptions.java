@@ -15,8 +15,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one connection, with their queues: SUBSCRIBE, UNSUBSCRIBE, ACK, NACK and temporary reply queues. Each
- * is a consumer, under the tag that RabbitMQ gives it. Used on the connection's event loop. Bound: the limits for consumers.
+ * Manages one connection's subscriptions and their queues: SUBSCRIBE, UNSUBSCRIBE, ACK, NACK and temporary reply
+ * queues. Each subscription is a consumer, with the same tag as in RabbitMQ. Used on the connection's event loop.
+ * Bound: the consumer limits.
  */
 final class Subscriptions {
 
@@ -34,10 +35,10 @@ final class Subscriptions {
     private final Transactions transactions;
     private final Map<String, ActiveSubscription> byTag = new HashMap<>();
 
-    /** The ended subscriptions in the mode {@code client}, by the numbers of their unsettled deliveries. */
+    /** Cancelled subscriptions in {@code client} mode, by the tags of their unsettled deliveries. */
     private final Map<Long, StompSubscription> cancelledByDeliveryTag = new HashMap<>();
 
-    /** A queue with a generated name that has had no consumer yet, so that nothing else would ever delete it. */
+    /** A queue with a generated name and no consumer yet. Nothing else would delete it, so it is deleted on close. */
     private @Nullable String unconsumedQueue;
 
     private boolean isClosed;
@@ -82,7 +83,7 @@ final class Subscriptions {
         BiConsumer<String, Runnable> consume = (queue, continuation) -> {
             if (prefetch != null) {
                 consumers.setConsumerPrefetch(
-                        prefetch.intValue()); // as in RabbitMQ, it holds for later subscriptions, too
+                        prefetch.intValue()); // as in RabbitMQ, this also applies to later subscriptions
             }
             boolean isNoAck = mode == StompSubscription.AckMode.AUTO;
             consume(
@@ -106,7 +107,7 @@ final class Subscriptions {
                 continuation -> queues.bind(name, source.exchange(), source.key(), Map.of(), continuation);
         Runnable onDone = () -> session.completeFrame(frame);
         session.runAuthorized(() -> {
-            // A subscription that is refused must not leave a queue behind.
+            // Check permissions first, so that a refused subscription does not leave a queue behind.
             context.permissionChecker()
                     .checkBind(context.queueName(name), context.exchangeName(source.exchange()), source.key());
             context.permissionChecker().checkReadQueue(context.queueName(name));
@@ -115,10 +116,11 @@ final class Subscriptions {
                 if (isClosed) {
                     close();
                 } else if (declaration.isAutoDelete()) {
-                    // If this node died before the consumer, a bound queue would fill up for ever.
+                    // Consume before binding: if this node died in between, a bound queue without a consumer would grow
+                    // forever.
                     consume.accept(name, () -> bind.accept(onDone));
                 } else {
-                    // The RECEIPT comes before the backlog.
+                    // Bind before consuming, so that the RECEIPT precedes the backlog.
                     bind.accept(() -> consume.accept(name, onDone));
                 }
             });
@@ -136,7 +138,7 @@ final class Subscriptions {
         });
     }
 
-    /** The consumer refuses those of streams, so that no client relies on them. */
+    /** Builds the consumer arguments. Stream arguments are included so that they are rejected, not ignored. */
     private static Map<String, @Nullable Object> consumerArguments(Frame frame) {
         Map<String, @Nullable Object> arguments = new HashMap<>();
         frame.headers().forEach((name, value) -> {
@@ -149,7 +151,7 @@ final class Subscriptions {
         return arguments;
     }
 
-    /** Finds or makes the queue behind {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
+    /** Finds or creates the queue for {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
     void ensureReplyQueue(String id, Consumer<String> continuation) {
         String tag = Frame.requireShortString("'reply-to'", ID_TAG_PREFIX + id);
         ActiveSubscription existing = byTag.get(tag);
@@ -213,7 +215,7 @@ final class Subscriptions {
                 id == null ? DESTINATION_TAG_PREFIX + destination : ID_TAG_PREFIX + id);
     }
 
-    /** ACK and NACK. */
+    /** Handles ACK and NACK. */
     void settle(Frame frame) {
         String header = session.version().equals(ConnectParameters.NEWEST_VERSION) ? "id" : MessageHeaders.MESSAGE_ID;
         String messageId = frame.header(header);
@@ -221,7 +223,7 @@ final class Subscriptions {
             throw StompException.nonFatal(
                     "Missing header", '"' + frame.command() + "\" must include the \"" + header + "\" header");
         }
-        // From the end, because the id of a subscription may have the separator, too.
+        // Search from the end, because the subscription id may also contain the separator.
         int lastSeparator = messageId.lastIndexOf(StompSubscription.SEPARATOR);
         int consumerTagEnd = messageId.lastIndexOf(
                 StompSubscription.SEPARATOR, lastSeparator - StompSubscription.SEPARATOR.length());
@@ -233,7 +235,7 @@ final class Subscriptions {
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
         ActiveSubscription active = byTag.get(messageId.substring(0, consumerTagEnd));
-        // After a reconnect, the same number is another message.
+        // Check the session id, because after a reconnect the same number refers to another message.
         if ((active == null && !consumers.isUnsettled(deliveryTag))
                 || !messageId.startsWith(session.id(), consumerTagEnd + StompSubscription.SEPARATOR.length())) {
             throw StompException.nonFatal(
@@ -250,7 +252,7 @@ final class Subscriptions {
         session.completeFrame(frame);
     }
 
-    /** As in AMQP, a delivery can still be settled after its subscription has ended. */
+    /** As in AMQP, a delivery can still be settled after its subscription was cancelled. */
     private void settle(@Nullable ActiveSubscription active, long deliveryTag, Settlement settlement) {
         LongConsumer settleOne = each -> {
             cancelledByDeliveryTag.remove(each);
@@ -273,7 +275,7 @@ final class Subscriptions {
         }
     }
 
-    /** The connection ends, perhaps in the middle of a SUBSCRIBE. */
+    /** Called when the connection closes, possibly in the middle of a SUBSCRIBE. */
     void close() {
         isClosed = true;
         if (unconsumedQueue != null) {

@@ -9,24 +9,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open transactions of one connection, by name. Unlike in AMQP there may be several, with other frames between theirs.
- * A commit settles deliveries only after its messages are confirmed, so that a client that forwards messages loses none.
- * Used on the connection's event loop.
+ * The open transactions of one connection, by name. Unlike in AMQP, several may be open and interleaved. A commit
+ * settles deliveries only after its messages are confirmed, so that a client that forwards messages loses none. Used on
+ * the connection's event loop.
  *
- * <p>Bound: {@link #MAX_OPEN_TRANSACTIONS}, and the memory for transactions in the {@link PublishWindow}.
+ * <p>Bound: {@link #MAX_OPEN_TRANSACTIONS}, and the transaction memory of the {@link PublishWindow}.
  */
 final class Transactions {
 
     static final int MAX_OPEN_TRANSACTIONS = 64;
 
-    /** A commit has at most so many messages on their way. */
+    /** Maximum number of unconfirmed messages during a commit. */
     private static final int COMMIT_BATCH_SIZE = PublishWindow.MAX_MESSAGES / 2;
 
     private final Session session;
     private final PublishWindow window;
     private final Map<String, Transaction> openTransactions = new HashMap<>();
 
-    /** Also of the transaction that is being committed. */
+    /** Bytes buffered by all transactions, including one that is being committed. */
     private long heldBytes;
 
     private static final class Transaction {
@@ -56,7 +56,7 @@ final class Transactions {
         return name != null && openTransactions.containsKey(name);
     }
 
-    /** Whether the frame must wait for a commit. Refuses one that names an unknown transaction. */
+    /** Whether the frame belongs to a transaction. Throws if it names an unknown one. */
     boolean isTransactional(Frame frame) {
         if (frame.header(Frame.TRANSACTION) == null) {
             return false;
@@ -128,7 +128,7 @@ final class Transactions {
         return name;
     }
 
-    /** The connection ends, which aborts all. */
+    /** Aborts all transactions when the connection closes. */
     void abortAll() {
         openTransactions.clear();
         window.releaseForTransaction(heldBytes);

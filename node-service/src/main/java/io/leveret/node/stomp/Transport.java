@@ -4,14 +4,14 @@ import io.leveret.node.clients.ClientProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the frames of one connection arrive, and what that says about its user.
+ * The transport-specific settings of one connection, including how its user is determined.
  *
  * @param name {@code STOMP} or {@code Web STOMP}
- * @param limitName the setting behind {@code maxBodyBytes}
- * @param isImplicitConnect any first frame logs in as a CONNECT without headers would
- * @param certificateUser logs in when CONNECT has no login; empty: nobody
- * @param ignoresLogin the login and the passcode of CONNECT do not count
- * @param defaultLogin for a CONNECT without a login or a passcode
+ * @param limitName the name of the setting that defines {@code maxBodyBytes}
+ * @param isImplicitConnect whether any first frame logs in like a CONNECT without headers
+ * @param certificateUser the user for a CONNECT without a login; empty for none
+ * @param ignoresLogin whether the login and passcode headers of CONNECT are ignored
+ * @param defaultLogin used for a CONNECT without a login or passcode
  */
 record Transport(
         String name,

@@ -3,10 +3,10 @@ package io.leveret.node.stomp;
 import java.util.Set;
 
 /**
- * The settings of the WebSockets of Web STOMP.
+ * The WebSocket settings of Web STOMP.
  *
- * @param origins of the pages that may connect, in lower case; empty: all
- * @param usesHttpAuth the user is the one of the request's Basic authentication, or else the default user
+ * @param origins the origins that may connect, in lower case; empty allows all
+ * @param usesHttpAuth whether the user comes from the request's Basic authentication, falling back to the default user
  */
 public record WebSocketConfig(
         String path, Framing framing, int maxBodyBytes, Set<String> origins, boolean usesHttpAuth) {

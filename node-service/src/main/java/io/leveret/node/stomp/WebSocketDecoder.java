@@ -12,9 +12,9 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import java.util.List;
 
 /**
- * Decodes the WebSocket frames of a client (RFC 6455, section 5.2), and passes their data on as it arrives. Netty's decoder
- * collects each frame first, which hides an upload from the limits, the memory pool and the heartbeats. Used on the socket's
- * event loop.
+ * Decodes a client's WebSocket frames (RFC 6455, section 5.2), and forwards their payload as it arrives. Netty's
+ * decoder buffers each whole frame, which would hide an upload from the size limits, the memory pool and the
+ * heartbeats. Used on the socket's event loop.
  *
  * <p>Bound: one header, or one control frame.
  */
@@ -26,10 +26,10 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
     private static final int RESERVED_BITS = 0x70;
     private static final int MASK_BIT = 0x80;
 
-    /** What is still to come of the current data frame. */
+    /** The remaining payload bytes of the current data frame. */
     private long remainingBytes;
 
-    /** Rotated so that its highest byte is for the next byte of the payload. */
+    /** The masking key, rotated so that its highest byte applies to the next payload byte. */
     private int mask;
 
     private boolean isInMessage;

@@ -42,17 +42,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the start of a connection until its WebSocket is open, and then passes the payloads on as a stream of bytes. Used on
- * the socket's event loop.
+ * Performs the WebSocket handshake before the connection starts, and then forwards the payloads as a byte stream. Used
+ * on the socket's event loop.
  */
 final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketHandler.class);
 
-    /** Basic authentication with a token fits. */
+    /** Large enough for Basic authentication with a token as the password. */
     private static final int MAX_HTTP_HEADER_BYTES = 64 << 10;
 
-    /** The highest first. */
+    /** In order of preference. */
     private static final List<String> SUBPROTOCOLS = List.of("v12.stomp", "v11.stomp", "v10.stomp");
 
     private static final String BASIC_PREFIX = "Basic ";
@@ -65,10 +65,10 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Client client;
     private boolean hasResponded;
 
-    /** They are flushed together, so that a flood of pings costs one system call per read. */
+    /** Pongs are flushed together, so that a flood of pings costs one system call per read. */
     private boolean hasUnflushedPongs;
 
-    /** The connection behind the WebSocket. */
+    /** The STOMP connection that runs over the WebSocket. */
     interface Client {
 
         void onMalformedFrame(StompException error);
@@ -83,7 +83,8 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HTTP_HEADER_BYTES)),
                 new HttpObjectAggregator(0, true) {
-                    // Netty would answer each such request and keep the socket, however little the client reads.
+                    // By default, Netty responds to each such request and keeps the socket open, even if the client
+                    // never reads.
                     @Override
                     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
                         if (!hasResponded) {
@@ -95,7 +96,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
                 this);
     }
 
-    /** The user of the request's Basic authentication, if that counts. */
+    /** The credentials from the request's Basic authentication, or null if absent or disabled. */
     StompConfig.@Nullable Passcode basicLogin() {
         return basicLogin;
     }
@@ -149,7 +150,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             ctx.writeAndFlush(frame.retain());
             ctx.close();
         } else if (frame instanceof PingWebSocketFrame) {
-            if (ctx.channel().isWritable()) { // a client that does not read gets no growing queue of pongs
+            if (ctx.channel().isWritable()) { // drop pongs for a client that is not reading, so they cannot pile up
                 ctx.write(new PongWebSocketFrame(frame.content().retain()));
                 hasUnflushedPongs = true;
             }
@@ -207,7 +208,10 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         String subprotocol =
                 SUBPROTOCOLS.stream().filter(offered::contains).findFirst().orElse(null);
         if (subprotocol != null) {
-            request.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol); // Netty would take the first
+            request.headers()
+                    .set(
+                            HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL,
+                            subprotocol); // otherwise Netty picks the first one offered
         }
         WebSocketServerHandshaker13 handshaker =
                 new WebSocketServerHandshaker13(

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** STOMP over WebSocket, without and with TLS. */
+/** STOMP over WebSocket, with or without TLS. */
 public record WebStompProtocol(
         StompConfig config,
         List<InetSocketAddress> addresses,

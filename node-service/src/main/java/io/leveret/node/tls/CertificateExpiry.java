@@ -18,14 +18,14 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the files when the certificates of this node expire. Blocks; not for event loops. */
+/** Reads the expiry times of this node's certificates from their files. Blocks, so it must not run on an event loop. */
 public final class CertificateExpiry {
     private CertificateExpiry() {}
 
     /**
-     * The end of each certificate of this node's chain, its own first.
+     * Returns the expiry time of each certificate in this node's chain, leaf first.
      *
-     * @throws UncheckedIOException when the file cannot be read
+     * @throws UncheckedIOException if the file cannot be read
      */
     public static List<Instant> ofChain(TlsFiles files) {
         return expiryTimes(() ->
@@ -33,9 +33,9 @@ public final class CertificateExpiry {
     }
 
     /**
-     * The end of each authority's certificate; empty when no authorities are configured.
+     * Returns the expiry time of each CA certificate, or an empty list if none is configured.
      *
-     * @throws UncheckedIOException when the file cannot be read
+     * @throws UncheckedIOException if the file cannot be read
      */
     public static List<Instant> ofAuthorities(TlsFiles files) {
         Path caFile = files.authorities();

@@ -35,13 +35,13 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 /**
- * TLS for a connection that this node opens, from the query parameters of a URI as RabbitMQ names them. The files are
- * read for each connection, so not for event loops.
+ * TLS settings for an outgoing connection, parsed from URI query parameters with RabbitMQ's names. The files are read
+ * for each connection, so it must not be used on an event loop.
  *
- * @param authorities a PEM file with the authorities to trust; null for those of the Java platform
- * @param certificate a PEM file with the certificate of this client; null when it has none
- * @param serverName the name to send and to expect; null for the host, and {@value #SNI_DISABLED} for none
- * @param depth the most intermediate certificates
+ * @param authorities a PEM file with the trusted CA certificates; null for the JVM's default trust store
+ * @param certificate a PEM file with the client certificate; null if there is none
+ * @param serverName the name to send as SNI and to verify; null for the host name, or {@value #SNI_DISABLED} for none
+ * @param depth the maximum number of intermediate certificates
  */
 public record ClientTls(
         boolean isVerifying,
@@ -57,8 +57,10 @@ public record ClientTls(
     private static final String DEFAULT_DEPTH = "10";
 
     /**
-     * @param isVerifyingByDefault applies without {@code verify} and {@code cacertfile}
-     * @throws IllegalArgumentException if a value is wrong; its message begins with a verb
+     * @param isVerifyingByDefault whether to verify the server if neither {@code verify} nor {@code cacertfile} is
+     *     given
+     * @throws IllegalArgumentException if a value is invalid; the message starts with a verb, so the caller can prepend
+     *     a subject
      */
     public static ClientTls of(Map<String, String> options, boolean isVerifyingByDefault) {
         String authorities = options.get("cacertfile");
@@ -93,12 +95,12 @@ public record ClientTls(
         return socket;
     }
 
-    /** For a library that performs the handshake itself, on a connected socket. Call {@link #checkDepth} afterwards. */
+    /** A socket factory for a library that performs the handshake itself. Call {@link #checkDepth} afterwards. */
     public SSLSocketFactory socketFactory(List<String> versions) {
         return new LayeredSocketFactory((plainSocket, host, port) -> wrapSocket(plainSocket, host, port, versions));
     }
 
-    /** The name that the certificate of this host must have; null if none is checked. */
+    /** The name that the host's certificate must match, or null if names are not verified. */
     public @Nullable String verifiedName(String host) {
         return !isVerifying || SNI_DISABLED.equals(serverName) ? null : serverName == null ? host : serverName;
     }
@@ -147,23 +149,22 @@ public record ClientTls(
                 .count();
     }
 
-    /** Makes a request use these settings. */
     public void applyTo(HttpsURLConnection request) {
         requestConfigurer(TlsProtocols.VERSIONS).accept(request);
     }
 
-    /** The same for any number of requests, which then share their idle connections. */
+    /** Like {@link #applyTo}, but reusable, so that the requests share their idle connections. */
     public Consumer<HttpsURLConnection> requestConfigurer(List<String> versions) {
         LayeredSocketFactory socketFactory = new LayeredSocketFactory(
                 (plainSocket, host, port) -> handshake(wrapSocket(plainSocket, host, port, versions)));
         return request -> {
             request.setSSLSocketFactory(socketFactory);
-            // The handshake has checked the name, if it is to be checked.
+            // The handshake has already verified the host name, if required.
             request.setHostnameVerifier((host, session) -> true);
         };
     }
 
-    /** Reads the files. The check of names and depth is not part of it. */
+    /** Creates a context from the files. The context itself does not verify host names or chain depth. */
     public SSLContext createContext() throws SSLException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -214,7 +215,7 @@ public record ClientTls(
         return factory.getTrustManagers();
     }
 
-    /** Without the password: the text of a record is what logs show. */
+    /** Omits the password, because this text may be logged. */
     @Override
     public String toString() {
         return "ClientTls[verifying=" + isVerifying + "]";

@@ -6,7 +6,7 @@ import java.net.Socket;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Lets a client, such as {@link HttpsURLConnection}, use our TLS settings. It connects a plain socket itself, and passes that here. */
+/** Layers custom TLS over a plain socket that a client such as {@link HttpsURLConnection} has connected. */
 final class LayeredSocketFactory extends SSLSocketFactory {
     @FunctionalInterface
     interface TlsWrapper {

@@ -32,9 +32,10 @@ import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * One version of the TLS files, in memory. Each has its own context, so no session of an earlier version is resumed.
+ * One loaded version of the TLS files. Each version has its own context, so sessions of an earlier one cannot be
+ * resumed.
  *
- * @param trustManager null when no CA bundle is configured
+ * @param trustManager null if no CA bundle is configured
  */
 record LoadedTlsFiles(
         SSLContext context,
@@ -85,8 +86,8 @@ record LoadedTlsFiles(
                         .getTrustManagers()[0];
     }
 
-    /** Spring's exceptions do not name the file. */
-    @SuppressWarnings("IllegalCatch") // and they are of several classes
+    /** Adds the file name to any exception, because Spring's exceptions omit it. */
+    @SuppressWarnings("IllegalCatch") // Spring throws several unrelated exception types
     private static <T> T readOrFail(Object file, Supplier<@Nullable T> loader) {
         try {
             return Objects.requireNonNull(loader.get(), "it is empty");
@@ -127,7 +128,7 @@ record LoadedTlsFiles(
         }
     }
 
-    /** The certificates that this node may show, without their chains. */
+    /** The leaf certificates that this node may present. */
     List<X509Certificate> certificates() {
         return Stream.of("RSA", "RSASSA-PSS", "EC", "EdDSA")
                 .flatMap(type ->
@@ -136,7 +137,7 @@ record LoadedTlsFiles(
                 .toList();
     }
 
-    /** What an operator compares with the files. */
+    /** Summarises the certificates, so that an operator can compare them with the files. */
     @Override
     public String toString() {
         String summary = certificates().stream()

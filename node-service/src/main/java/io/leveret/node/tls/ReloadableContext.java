@@ -12,7 +12,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** Passes each call to the context that was loaded last, for libraries that keep the context they were given. */
+/** Delegates to the most recently loaded context, for libraries that hold on to the context they were given. */
 final class ReloadableContext extends SSLContextSpi {
     private final Supplier<SSLContext> delegate;
 

@@ -9,9 +9,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes each call to the key manager that was loaded last, for libraries that keep the key manager they were given.
- */
+/** Delegates to the most recently loaded key manager, for libraries that hold on to the one they were given. */
 final class ReloadableKeyManager extends X509ExtendedKeyManager {
     private final Supplier<X509ExtendedKeyManager> delegate;
 

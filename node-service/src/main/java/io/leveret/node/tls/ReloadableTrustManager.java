@@ -8,10 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Passes each call to the trust manager that was loaded last, for libraries that keep the trust manager they were
- * given.
- */
+/** Delegates to the most recently loaded trust manager, for libraries that hold on to the one they were given. */
 class ReloadableTrustManager extends X509ExtendedTrustManager {
     private final Supplier<X509ExtendedTrustManager> delegate;
 

@@ -11,13 +11,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Loads the TLS files, and again when they have changed. Certificate, key and CA bundle take effect together or not at
- * all. It compares their contents, so it also notices replaced symbolic links and files on a network mount. Has its own thread.
+ * Loads the TLS files, and reloads them when they change. Certificate, key and CA bundle are swapped atomically. It
+ * compares file contents, so it also detects replaced symbolic links and changes on network mounts. Has its own thread.
  */
 public final class TlsFileWatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsFileWatcher.class);
 
-    /** The files are replaced one by one, so they are loaded only when none has changed for this long. */
+    /** Files are replaced one by one, so they are only loaded once unchanged for a whole poll interval. */
     private static final long POLL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final TlsFiles files;
@@ -61,7 +61,7 @@ public final class TlsFileWatcher implements AutoCloseable {
         LOG.info("the TLS certificates were reloaded; new connections use them: {}", loaded);
     }
 
-    /** Always has what was loaded last. */
+    /** The TLS material, which always reflects the most recently loaded files. */
     public TlsMaterial material() {
         return material;
     }

@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files with this node's certificates and keys.
+ * The paths of this node's certificates and keys.
  *
- * @param certificate a PEM file with the certificate chain; a PKCS12 store with chain and key when {@code key} is null
+ * @param certificate a PEM file with the certificate chain, or a PKCS12 store with chain and key if {@code key} is null
  * @param key a PEM file with the private key
- * @param password of the private key, or of the store; null when it has none
- * @param authorities a PEM file with the authorities that sign the certificates of clients and nodes; null when none
- *     are verified
+ * @param password the password of the private key or the store; null if there is none
+ * @param authorities a PEM file with the CA certificates for verifying clients and nodes; null if none are verified
  */
 public record TlsFiles(
         Path certificate,
@@ -26,7 +25,7 @@ public record TlsFiles(
         @Nullable String password,
         @Nullable Path authorities) {
 
-    /** A value for each file that changes with its content. */
+    /** Returns a digest of each file, for detecting changes. */
     List<String> digests() {
         return Stream.of(certificate, key, authorities)
                 .filter(Objects::nonNull)
@@ -42,12 +41,12 @@ public record TlsFiles(
         }
     }
 
-    /** Null for a PKCS12 store. */
+    /** The private key, or null if a PKCS12 store is used. */
     public @Nullable PemKey pemKey() {
         return key == null ? null : new PemKey(key.toUri().toString(), password);
     }
 
-    /** Leaves the password out. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "TlsFiles[" + certificate + "]";

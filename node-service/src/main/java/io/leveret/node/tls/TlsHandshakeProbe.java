@@ -19,9 +19,9 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
-/** One mutual TLS handshake with a port of another node, which tells why it fails. One thread, which it blocks. */
+/** Diagnoses the failure of a mutual TLS handshake with another node. Blocking, and not thread-safe. */
 public final class TlsHandshakeProbe {
-    /** With TLS 1.3 a client's handshake succeeds before the server has checked its certificate. */
+    /** Not TLS 1.3, in which a client's handshake succeeds before the server has checked its certificate. */
     private static final String PROBE_TLS_VERSION = "TLSv1.2";
 
     private final TlsMaterial tls;
@@ -31,7 +31,7 @@ public final class TlsHandshakeProbe {
     private @Nullable String trustError;
     private boolean isPeerTrusted;
 
-    /** @param host the name or address that the peer's certificate must have */
+    /** @param host the name or address that the peer's certificate must match */
     public TlsHandshakeProbe(TlsMaterial tls, String self, String peer, String host) {
         this.tls = tls;
         this.self = self;
@@ -40,10 +40,10 @@ public final class TlsHandshakeProbe {
     }
 
     /**
-     * Closes the socket.
+     * Performs the handshake, and closes the socket.
      *
-     * @return what is wrong with a certificate; empty when both sides accept each other
-     * @throws IOException when the peer shows no certificate, or stops responding
+     * @return a description of the certificate problem, or empty if both sides accept each other
+     * @throws IOException if the peer presents no certificate, or stops responding
      */
     public Optional<String> run(Socket connectedSocket) throws IOException {
         try (SSLSocket socket = (SSLSocket) createContext()
@@ -66,7 +66,7 @@ public final class TlsHandshakeProbe {
         }
     }
 
-    /** A new one, because a resumed session would check no certificate. */
+    /** Creates a new context each time, because a resumed session would skip the certificate checks. */
     private SSLContext createContext() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -98,7 +98,7 @@ public final class TlsHandshakeProbe {
 
     private String explainUntrustedPeer(X509Certificate[] chain, String authType) {
         try {
-            // Without a socket this checks no host name.
+            // The overload without a socket does not verify the host name.
             tls.trustManager().checkServerTrusted(chain, authType);
             return "the TLS certificate of " + peer + " does not name the host " + host;
         } catch (CertificateException e) {

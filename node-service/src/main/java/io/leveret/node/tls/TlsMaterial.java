@@ -10,8 +10,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The certificates and keys of this node, for AMQP and all inter-node ports. What its methods return may be kept, and uses
- * for each new connection what {@link TlsFileWatcher} has loaded last. Any thread.
+ * This node's certificates and keys, for AMQP and all inter-node ports. The returned objects may be cached: each new
+ * connection uses the files that {@link TlsFileWatcher} loaded last. Thread-safe.
  */
 public final class TlsMaterial {
     private volatile LoadedTlsFiles current;
@@ -38,17 +38,17 @@ public final class TlsMaterial {
         return context;
     }
 
-    /** For clients that accept no {@link #context}. */
+    /** The key manager, for client libraries that do not accept a {@link #context}. */
     public X509ExtendedKeyManager keyManager() {
         return keyManager;
     }
 
-    /** For clients that accept no {@link #context}. A server would ask for certificates of the CAs that it saw at its start. */
+    /** For clients that do not accept a {@link #context}. A server would keep advertising its initial CAs. */
     public X509ExtendedTrustManager trustManager() {
         return trustManager;
     }
 
-    /** The certificates that this node may show now, in DER, without their chains. */
+    /** The DER-encoded leaf certificates that this node may currently present. */
     public List<byte[]> certificates() {
         List<byte[]> encoded = new ArrayList<>();
         for (X509Certificate certificate : current.certificates()) {

@@ -1,7 +1,4 @@
-/**
- * The certificates and keys of this node: loads them, loads them again when their files change, and tells when they
- * expire.
- */
+/** Loads this node's certificates and keys, reloads them when their files change, and reports their expiry. */
 @NullMarked
 package io.leveret.node.tls;
 

@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first step of a start: refuses a data folder of an unknown format, and converts one of format 1. One thread, which
- * holds the lock of the folder.
+ * The first step of startup: rejects a data directory in an unknown format, and converts one in format 1. Not
+ * thread-safe. The caller must hold the directory lock.
  */
 public final class DataUpgrade {
     private static final Logger LOG = LoggerFactory.getLogger(DataUpgrade.class);
 
     /**
-     * Clusters of format 1 had no id. All converted nodes take this one, so that they find each other, and never talk to
+     * Format 1 had no cluster id. All converted nodes use this one, so that they find each other, and never connect to
      * a node that still runs the old release.
      */
     private static final String CLUSTER_ID = "format-1";
@@ -43,8 +43,8 @@ public final class DataUpgrade {
     private final DirectorySwap swap;
 
     /**
-     * @param members from the settings, because format 1 did not store them
-     * @param settingsFactory the settings of this node's metadata, for a cluster and a data folder
+     * @param members the configured members, because format 1 did not store them
+     * @param settingsFactory creates this node's metadata settings for a roster and a data directory
      */
     public DataUpgrade(
             Path dataDirectory,
@@ -56,13 +56,13 @@ public final class DataUpgrade {
         this.swap = new DirectorySwap(this.dataDirectory);
     }
 
-    /** Whether {@link #run} has a journal to convert, or a conversion to finish. It reads little, and needs no lock. */
+    /** Whether {@link #run} has a journal to convert, or a conversion to finish. Cheap, and needs no lock. */
     public boolean isRequired() throws IOException {
         return DirectorySwap.isUnfinished(dataDirectory)
                 || V1JournalConverter.existsIn(dataDirectory.resolve(DirectorySwap.JOURNAL));
     }
 
-    /** @throws IOException when this release must not open the folder; its data is unchanged then */
+    /** @throws IOException if this release must not open the directory, in which case its data is unchanged */
     public void run() throws IOException {
         for (DirectorySwap.Step step : prepare()) {
             step.run();
@@ -76,7 +76,7 @@ public final class DataUpgrade {
         }
     }
 
-    /** Converts beside the original. Returns the steps that put the result in its place. */
+    /** Converts the data into a staging directory, and returns the steps that swap it with the original. */
     List<DirectorySwap.Step> prepare() throws IOException {
         if (DirectorySwap.isUnfinished(dataDirectory)) {
             LOG.info("finishing the conversion of {}", dataDirectory);
@@ -95,7 +95,7 @@ public final class DataUpgrade {
             convert(StoredVersions.check(dataDirectory), swap.prepare());
         } catch (IOException e) {
             swap.clear();
-            // Without a cause, because a start prints the innermost message.
+            // Omit the cause, because a failed start prints only the innermost message.
             throw new IOException("the data of release 0.1.0 in " + dataDirectory
                     + " was not converted, and is unchanged: " + Causes.describe(e));
         }
@@ -118,7 +118,7 @@ public final class DataUpgrade {
         }
     }
 
-    /** The roster comes from the settings, so a wrong name must not get into it. */
+    /** Verifies the configured node name against the data, because the new roster is built from the settings. */
     private void checkNodeName(MetadataSettings localSettings, ClusterImage image) throws IOException {
         UUID storeId =
                 NodeIdentity.readLast(dataDirectory).map(NodeIdentity::storeId).orElse(null);

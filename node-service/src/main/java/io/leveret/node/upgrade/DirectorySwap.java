@@ -11,17 +11,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Replaces journal and metadata of a data folder by converted ones, and keeps the originals. The process may be killed at
- * any moment:
+ * Replaces the journal and metadata of a data directory with converted versions, and keeps the originals. It is safe to
+ * kill the process at any point:
  *
  * <pre>
- * converting/new is filled         the originals are untouched; the next start begins again
- * identity becomes a marker        no earlier release starts; the next start of this one goes on
- * originals -> converting/old, converting/new -> their places, converting/old -> format-1
- * identity is back                 done
+ * converting/new is populated      the originals are untouched; the next start begins again
+ * identity becomes a marker        earlier releases refuse to start; this release resumes the swap
+ * originals -> converting/old, converting/new -> final locations, converting/old -> format-1
+ * identity is restored             done
  * </pre>
  *
- * <p>One thread, which holds the lock of the folder.
+ * <p>Not thread-safe. The caller must hold the directory lock.
  */
 final class DirectorySwap {
     static final String JOURNAL = "journal";
@@ -32,7 +32,7 @@ final class DirectorySwap {
             "This folder is being converted. Start Leveret 1.0.0 or later to finish that.\n"
                     .getBytes(StandardCharsets.UTF_8);
 
-    /** One durable change. It does nothing when it is repeated. */
+    /** One durable, idempotent change. */
     interface Step {
         void run() throws IOException;
     }
@@ -49,7 +49,7 @@ final class DirectorySwap {
         this.backupDirectory = workDirectory.resolve("old");
     }
 
-    /** Whether a swap has begun, so that only {@link #steps} may touch the folder. */
+    /** Whether a swap is in progress, in which case only {@link #steps} may modify the directory. */
     static boolean isUnfinished(Path dataDirectory) throws IOException {
         return new AtomicFile(dataDirectory.resolve(IDENTITY))
                 .read()
@@ -57,7 +57,7 @@ final class DirectorySwap {
                 .isPresent();
     }
 
-    /** Returns an empty data folder for the converted parts. */
+    /** Creates an empty staging directory for the converted data, and returns it. */
     Path prepare() throws IOException {
         clear();
         for (Path path : List.of(stagingDirectory, backupDirectory)) {
@@ -67,7 +67,7 @@ final class DirectorySwap {
         return stagingDirectory;
     }
 
-    /** Removes the files of a swap that has not begun, or is done. It fails rather than delete an original. */
+    /** Removes the working files of an unstarted or finished swap. Fails rather than delete an original. */
     void clear() throws IOException {
         FileTree.delete(stagingDirectory);
         Files.deleteIfExists(backupDirectory.resolve(IDENTITY));
@@ -76,7 +76,7 @@ final class DirectorySwap {
         Files.deleteIfExists(workDirectory);
     }
 
-    /** The swap, from its beginning or from where it was interrupted. */
+    /** The steps of the swap. They also resume an interrupted swap. */
     List<Step> steps() {
         return List.of(
                 this::writeMarker,
@@ -106,7 +106,7 @@ final class DirectorySwap {
         }
     }
 
-    /** The original of an earlier conversion may still be there, if the operator went back by copying it. */
+    /** Finds an unused backup name. An earlier backup may still exist if the operator rolled back by copying it. */
     private Path unusedBackupPath() throws IOException {
         Path candidate = dataDirectory.resolve(ORIGINAL);
         for (int suffix = 2; FileTree.exists(candidate); suffix++) {

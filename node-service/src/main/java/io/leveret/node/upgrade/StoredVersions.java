@@ -19,13 +19,13 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the versions of everything in a data folder, before a start changes or repairs any of it. */
+/** Checks the format versions of everything in a data directory, before startup modifies or repairs any of it. */
 public final class StoredVersions {
     private static final Logger LOG = LoggerFactory.getLogger(StoredVersions.class);
 
     private StoredVersions() {}
 
-    /** Which parts of a data folder have format 1. */
+    /** Indicates whether the journal and the metadata are in format 1. */
     record LegacyData(boolean hasJournal, boolean hasMetadata) {
         boolean hasAny() {
             return hasJournal || hasMetadata;
@@ -37,9 +37,9 @@ public final class StoredVersions {
     }
 
     /**
-     * The check for a node with a standby, which converts nothing.
+     * Requires the current format. Used by a node with a standby, which never converts data.
      *
-     * @throws IOException when this release cannot open the folder as it is
+     * @throws IOException if this release cannot open the directory without converting it
      */
     public static void requireCurrent(Path dataDirectory) throws IOException {
         if (DirectorySwap.isUnfinished(dataDirectory) || check(dataDirectory).hasAny()) {
@@ -49,7 +49,7 @@ public final class StoredVersions {
         }
     }
 
-    /** @throws IOException when the folder has a feature flag or a format that this release does not know */
+    /** @throws IOException if the directory has a feature flag or format that this release does not support */
     static LegacyData check(Path dataDirectory) throws IOException {
         new FeatureFile(dataDirectory).checkSupported();
         Path metadata = MetadataDirectory.resolve(dataDirectory);
@@ -61,7 +61,7 @@ public final class StoredVersions {
         readIgnoringCorruption(() -> new SetAsideStore(dataDirectory, new SystemClock()).list());
         DeliveredIdsFile.checkVersion(dataDirectory);
         boolean isLegacyJournal = V1JournalConverter.existsIn(journal);
-        // Damaged metadata does not tell its format, but the journal beside it does.
+        // The format of corrupt metadata cannot be determined, so infer it from the journal.
         LegacyData legacy = new LegacyData(
                 isLegacyJournal,
                 isLegacyJournal
@@ -76,7 +76,7 @@ public final class StoredVersions {
         return legacy;
     }
 
-    /** Whoever needs a damaged file reports or repairs it. */
+    /** Runs a read, and ignores corruption, which the component that owns the file reports or repairs. */
     private static void readIgnoringCorruption(ReadOperation operation) throws UnknownFormatException {
         try {
             operation.run();

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds patterns that this version refuses, in definitions that an earlier version accepted. The definitions stay, but
- * these patterns match nothing, and an operator should know. Pure.
+ * Finds patterns that an earlier version accepted but this version rejects. Their definitions are kept but match
+ * nothing, so the operator needs a warning. Deterministic.
  */
 public final class UnsupportedPatternCheck {
     private final List<String> warnings = new ArrayList<>();
 
     private UnsupportedPatternCheck() {}
 
-    /** A sentence for each such pattern. */
+    /** Returns a warning for each unsupported pattern. */
     public static List<String> findWarnings(DefinitionsImage image) {
         UnsupportedPatternCheck checker = new UnsupportedPatternCheck();
         for (VhostName vhost : image.vhosts().keySet()) {

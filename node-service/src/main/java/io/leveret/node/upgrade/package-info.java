@@ -1,5 +1,5 @@
 /**
- * Checks the formats of a data folder before a start, and converts those of release 0.1.0: see
+ * Checks the formats of a data directory before a start, and converts those of release 0.1.0: see
  * docs/operating/upgrading.md.
  */
 @NullMarked

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A benchmark to run by hand. It appends messages from one thread, keeps a number of them live, and prints rates and
- * CPU time. Arguments: folder, seconds, bytes of a body, records per commit, messages kept live.
+ * CPU time. Arguments: directory, seconds, bytes of a body, records per commit, messages kept live.
  */
 final class JournalBenchmark {
     private static final byte[] NOTHING = {};

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * Files in memory that lose data in a crash, as a disk does. What was fsynced stays. Of other data, random pages stay.
- * Of unsynced changes to the folder, the first few stay. The crash comes after a given number of operations.
+ * Of unsynced changes to the directory, the first few stay. The crash comes after a given number of operations.
  */
 final class SimulatedStorage implements FileStorage {
     /** The simulated crash of the process. */
@@ -62,7 +62,7 @@ final class SimulatedStorage implements FileStorage {
     private final Random random;
     private Map<String, Content> names = new TreeMap<>();
     private Map<String, Content> durableNames = new TreeMap<>();
-    /** The states of the folder since its last fsync. A crash may leave any of them. */
+    /** The states of the directory since its last fsync. A crash may leave any of them. */
     private final List<Map<String, Content>> steps = new ArrayList<>();
 
     private long operationsLeft = Long.MAX_VALUE;
@@ -92,7 +92,7 @@ final class SimulatedStorage implements FileStorage {
         renamesToFail = count;
     }
 
-    /** While a file of this name exists, an fsync of the folder fails. */
+    /** While a file of this name exists, an fsync of the directory fails. */
     void failDirectorySyncWith(String name) {
         unsyncable = name;
     }

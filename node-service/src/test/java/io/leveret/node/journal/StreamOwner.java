@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A simple owner of streams. It publishes and settles numbered messages, and implements {@link ReclaimHandler} and {@link
- * RecoveryVisitor} as a queue does. Each body is derived from its stream and id, so that it can be checked.
+ * A simple owner of streams. It publishes and settles numbered messages, and implements {@link ReclaimHandler} and
+ * {@link RecoveryVisitor} as a queue does. Each body is derived from its stream and id, so that it can be checked.
  */
 final class StreamOwner implements ReclaimHandler, RecoveryVisitor {
     static final int PUBLISHED = 1;

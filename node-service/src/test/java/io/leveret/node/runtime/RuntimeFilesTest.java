@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Atomic files, folder locks and the disk alarm. */
+/** Atomic files, directory locks and the disk alarm. */
 class RuntimeFilesTest {
     @TempDir
     Path directory;

@@ -56,7 +56,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** A node as {@link BrokerComponents} wires it, behind a real HTTP server. Its metadata is in memory, which saves the start of Raft. */
+/**
+ * A node as {@link BrokerComponents} wires it, behind a real HTTP server. Its metadata is in memory, which saves the
+ * start of Raft.
+ */
 public final class ControlFixture implements AutoCloseable, NodeControl {
     public static final String SECRET = "a secret of enough letters";
 

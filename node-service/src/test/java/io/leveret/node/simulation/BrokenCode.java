@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The code of a node with one line broken, beside the intact code in one process. Only the file of the line is compiled
- * anew, into a folder of its own.
+ * anew, into a directory of its own.
  */
 final class BrokenCode extends ClassLoader {
     private static final String OURS = "io.leveret.node.";
@@ -30,7 +30,7 @@ final class BrokenCode extends ClassLoader {
     /**
      * Compiles a file of {@code io.leveret.node} with other text in place of a part that it has exactly once.
      *
-     * @param classes an empty folder for the classes
+     * @param classes an empty directory for the classes
      */
     static BrokenCode of(String file, String part, String replacement, Path classes) throws IOException {
         String source = Files.readString(SOURCES.resolve(file));

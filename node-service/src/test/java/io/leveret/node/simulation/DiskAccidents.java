@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's accidents with the disks of a {@link SimulatedCluster}. It carries out the verdicts of {@link ReplicaRetentionPolicy} as a
- * starting node does, and in all runs checks each deletion of a replica against the commands that were applied.
+ * An operator's accidents with the disks of a {@link SimulatedCluster}. It carries out the verdicts of
+ * {@link ReplicaRetentionPolicy} as a starting node does, and in all runs checks each deletion of a replica against the
+ * commands that were applied.
  */
 final class DiskAccidents {
     private record Volume(SimulatedDisk disk, UUID store) {}

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node leaves intact data of another release as it is, wherever in the folder it meets that. */
+/** A node leaves intact data of another release as it is, wherever in the directory it meets that. */
 class StoredVersionsTest {
     private static final byte LATER = 77;
 

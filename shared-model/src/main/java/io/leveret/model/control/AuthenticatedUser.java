@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user may do now.
+ * An authenticated user with their current tags and vhosts.
  *
- * @param vhosts the vhosts where the user has a permission
- * @param stamp changes when the user gets another password or other tags, so that sessions from before can end
+ * @param vhosts the vhosts in which the user has permissions
+ * @param stamp changes with the user's password or tags, so that older sessions can be invalidated
  * @param external null for an internal user
  */
 public record AuthenticatedUser(
@@ -20,17 +20,18 @@ public record AuthenticatedUser(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable External external) {
 
     /**
-     * A login in which an external backend took part. Its name does not identify it: an internal user may have the same.
+     * A login that involved an external backend. The name alone is ambiguous, because an internal user may share it.
      *
-     * @param backend such as {@code ldap}, or {@code ldap+internal} if a second one gives the rights
-     * @param ticket stands for the login in place of its name, at any node. It is encrypted, and as secret as a password.
+     * @param backend such as {@code ldap}, or {@code ldap+internal} if a second backend provides the permissions
+     * @param ticket identifies the login to any node, in place of the name. It is encrypted, and as sensitive as a
+     *     password.
      * @param expiresAt in milliseconds since the epoch; null if the login does not expire
      */
     public record External(
             String backend,
             String ticket,
             @JsonProperty("expires_at") @Nullable Long expiresAt) {
-        /** In characters. A login with more rights than fit is refused over HTTP. */
+        /** Maximum ticket length in characters. An HTTP login whose permissions do not fit is refused. */
         public static final int TICKET_MAX = 16 << 10;
 
         @Override

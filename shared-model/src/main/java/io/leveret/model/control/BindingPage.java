@@ -11,13 +11,13 @@ import java.util.function.Predicate;
  *
  * @param total the number of bindings without the filter
  * @param matching the number of bindings that pass the filter
- * @param page the number of this page, from 1
+ * @param page the number of this page, starting at 1
  */
 public record BindingPage(List<BindingView> bindings, int total, int matching, int page) {
     /** The number of bindings on a full page. */
     public static final int SIZE = 100;
 
-    /** Cuts a page from a list, and converts only its elements. A number beyond the end gives the last page. */
+    /** Returns the requested page, converting only its elements. A page number past the end yields the last page. */
     public static <T> BindingPage of(
             Collection<T> allBindings, Predicate<T> filter, int page, Function<T, BindingView> toView) {
         List<T> matching = allBindings.stream().filter(filter).toList();

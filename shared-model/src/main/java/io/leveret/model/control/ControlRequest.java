@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request to the control API of one node.
  *
- * @param address as host:port
- * @param target the path from {@code /control} on, and the query, both encoded
+ * @param address the node's host:port
+ * @param target the encoded path, starting with {@code /control}, and query
  * @param body JSON, or empty
- * @param user whose permissions apply; empty for all permissions
+ * @param user the user whose permissions apply; empty for full permissions
  * @param timeout how long to wait for the response
- * @param tls null for plain HTTP; {@link SignedClient} decides
+ * @param tls null for plain HTTP; set by {@link SignedClient}
  */
 public record ControlRequest(
         String address,
@@ -28,7 +28,7 @@ public record ControlRequest(
         Duration timeout,
         @Nullable SSLContext tls) {
 
-    /** A request with all permissions and no headers of its own. */
+    /** Creates a request with full permissions and no extra headers. */
     public static ControlRequest of(String address, String method, String target, byte[] body, Duration timeout) {
         return new ControlRequest(address, method, target, body, "", Map.of(), timeout, null);
     }
@@ -53,12 +53,12 @@ public record ControlRequest(
         return URI.create((tls == null ? "http://" : "https://") + authority + target);
     }
 
-    /** Whether Java's HTTP clients and older nodes would refuse the host name, as they do one with an underscore. */
+    /** Returns whether Java's HTTP clients and older nodes would reject the host name, e.g. for an underscore. */
     boolean needsDnsLookup() {
         return uri().getHost() == null;
     }
 
-    /** The URI to connect to, with the address in place of a host name that would be refused. Blocks while it looks that up. */
+    /** Returns the URI to connect to. A host name that would be rejected is resolved to an address, which blocks. */
     public URI reachableUri() throws UnknownHostException {
         if (!needsDnsLookup()) {
             return uri();

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The response of a node's control API.
  *
- * @param uri that of the request
- * @param headers finds a header by its name, in any case
+ * @param uri the URI of the request
+ * @param headers looks up a header by its case-insensitive name
  */
 public record ControlResponse(URI uri, int status, Function<String, @Nullable String> headers, byte[] body) {
     public @Nullable String header(String name) {

@@ -16,20 +16,20 @@ import javax.crypto.spec.SecretKeySpec;
  * the headers with the user, the time and the nonce, and the SHA-256 of the body in base64url. The signature is sent in
  * base64url without padding.
  *
- * <p>The receiver refuses a time that differs from its own by more than {@link #SKEW_MILLIS_MAX}, and a nonce that it
- * has seen within twice that time. A recorded request can therefore not be sent again.
+ * <p>The receiver rejects a timestamp that differs from its own clock by more than {@link #SKEW_MILLIS_MAX}, and a
+ * nonce that it has seen within twice that time. This prevents replay attacks.
  */
 public final class ControlSignature {
-    /** Milliseconds since 1970, in decimal. */
+    /** Header with the request time in milliseconds since the epoch, in decimal. */
     public static final String TIME_HEADER = "Leveret-Time";
 
-    /** At least 16 random characters, used for one request only. */
+    /** Header with a single-use nonce of at least 16 random characters. */
     public static final String NONCE_HEADER = "Leveret-Nonce";
 
-    /** The user's name in percent-encoded UTF-8. Without it (empty in the signature) the request has all rights. */
+    /** Header with the percent-encoded UTF-8 user name. If absent, it is signed as "" and grants full permissions. */
     public static final String USER_HEADER = "Leveret-User";
 
-    /** The SHA-256 of the body in base64url. With it, the receiver checks the signature before it reads the body. */
+    /** Header with the body's SHA-256 in base64url. Lets the receiver verify the signature before reading the body. */
     public static final String BODY_HEADER = "Leveret-Body";
 
     public static final String SIGNATURE_HEADER = "Leveret-Signature";
@@ -40,7 +40,7 @@ public final class ControlSignature {
      */
     public static final String REFUSED = "wrong_signature";
 
-    /** The greatest difference of two clocks. A greater one is a wrong clock or a recorded request. */
+    /** Maximum clock skew between sender and receiver. A larger one indicates a wrong clock or a replay. */
     public static final long SKEW_MILLIS_MAX = 60_000;
 
     private static final String SCHEME = "leveret-control-1";
@@ -62,12 +62,12 @@ public final class ControlSignature {
      */
     public record Request(String method, String target, String user, String millis, String nonce) {}
 
-    /** The value of the header with the digest of the body. */
+    /** Returns the digest of a body, as sent in {@link #BODY_HEADER}. */
     public static String digest(byte[] body) {
         return base64(sha256(body));
     }
 
-    /** The value of the signature header. */
+    /** Returns the signature of a request, as sent in {@link #SIGNATURE_HEADER}. */
     public String sign(Request request, byte[] body) {
         return sign(request, digest(body));
     }
@@ -85,24 +85,22 @@ public final class ControlSignature {
         return base64(hmac(text.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /**
-     * Whether the signature is correct. The time of the comparison does not depend on where a wrong signature differs.
-     */
+    /** Returns whether the signature is valid, using a constant-time comparison. */
     public boolean matches(Request request, byte[] body, String signature) {
         return matches(request, digest(body), signature);
     }
 
-    /** @param digest of the body, which is not checked here */
+    /** Verifies the signature using a precomputed body digest. The caller must check the digest against the body. */
     public boolean matches(Request request, String digest, String signature) {
         return MessageDigest.isEqual(
                 sign(request, digest).getBytes(StandardCharsets.US_ASCII), signature.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Says that a certificate is a node's own.
+     * Returns an HMAC which proves that a certificate belongs to a node of this cluster.
      *
-     * @param nonce of the request that is answered, so that a recorded answer is worthless
-     * @param certificate in DER
+     * @param nonce the nonce of the request being responded to, which prevents replay of the response
+     * @param certificate the DER-encoded certificate
      */
     public String vouch(String nonce, byte[] certificate) {
         String text = String.join("\n", "leveret-certificate-1", nonce, digest(certificate));

@@ -2,24 +2,24 @@ package io.leveret.model.control;
 
 import org.jspecify.annotations.Nullable;
 
-/** The version of the control API. Requests and answers carry it. A node serves all earlier versions, and the next one. */
+/** The control API version, sent with requests and responses. A node supports all earlier versions and the next. */
 public final class ControlVersion {
     public static final String HEADER = "Leveret-Api";
 
-    /** Raised by one in each release that changes the API, other than by new paths and fields. */
+    /** Incremented in each release that changes the API other than by adding paths or fields. */
     public static final int CURRENT = 3;
 
-    /** Release 0.2.0 sends no header. */
+    /** The version assumed when the header is missing, as in release 0.2.0. */
     private static final int FIRST = 1;
 
     private ControlVersion() {}
 
-    /** The version of the other side, from its header. */
+    /** Parses the peer's version from its header. */
     public static int of(@Nullable String header) {
         return header != null && header.matches("[0-9]{1,9}") ? Integer.parseInt(header) : FIRST;
     }
 
-    /** Whether this release works with that version. */
+    /** Returns whether this release can work with the given version. */
     public static boolean isSupported(int version) {
         return version <= CURRENT + 1;
     }

@@ -3,7 +3,7 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * A name and a password to be checked.
+ * A user name and password to authenticate.
  *
  * @param peerHost the client's address, because some users may log in only through the loopback interface
  */
@@ -11,7 +11,7 @@ public record Credentials(
         String username,
         String password,
         @JsonProperty("peer_host") String peerHost) {
-    /** The longest password or token, in bytes, by any protocol. */
+    /** Maximum size of a password or token in bytes, for all protocols. */
     public static final int SECRET_BYTES_MAX = 32 << 10;
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param ackMode {@code ack_requeue_true}, {@code ack_requeue_false}, {@code reject_requeue_true} or
  *     {@code reject_requeue_false}
  * @param encoding {@code auto} or {@code base64}
- * @param truncate the greatest number of bytes to return of each payload; absent for no limit
+ * @param truncate the maximum number of bytes to return per payload; absent for no limit
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FetchRequest(

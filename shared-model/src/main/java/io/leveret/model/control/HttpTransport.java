@@ -18,13 +18,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 
-/** Carries the requests of a {@link SignedClient} over pooled connections. Any thread. */
+/** Sends the requests of a {@link SignedClient} over pooled connections. Thread-safe. */
 public final class HttpTransport implements SignedClient.Transport, SignedClient.AsyncTransport {
     private final Duration connectTimeout;
     private final HttpClient plainClient;
-    /** A {@link SignedClient} has one context. */
+    /** One client per TLS context. Each {@link SignedClient} has only one context. */
     private final Map<SSLContext, HttpClient> tlsClients = new ConcurrentHashMap<>();
-    /** The DNS may be slow, and callers of {@link #sendAsync} must not wait. */
+    /** Runs DNS lookups, which may be slow and must not block callers of {@link #sendAsync}. */
     private final Executor dnsExecutor = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "control-look-up");
         thread.setDaemon(true);
@@ -48,7 +48,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
                         tls, context -> builder().sslContext(context).build());
     }
 
-    /** @throws InterruptedIOException if the thread is interrupted, which it then still is */
+    /** @throws InterruptedIOException if the thread is interrupted; its interrupt status stays set */
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {
@@ -86,7 +86,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         }
     }
 
-    /** Fails as {@link HttpClient} does for a name without an address, so callers know that nothing was sent. */
+    /** Resolves the URI. Like {@link HttpClient}, reports an unknown host as a connect failure (nothing was sent). */
     private static URI resolveUri(ControlRequest request) throws ConnectException {
         try {
             return request.reachableUri();
@@ -99,7 +99,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         HttpRequest.Builder builder = HttpRequest.newBuilder(uri)
                 .timeout(request.timeout())
                 .method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
-        // A user may type what no header can carry.
+        // Header values may contain user input, so replace characters that are not valid in a header.
         request.headers().forEach((name, value) -> builder.header(name, value.replaceAll("[^ -~]", "?")));
         return builder.build();
     }

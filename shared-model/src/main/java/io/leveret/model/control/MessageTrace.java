@@ -4,15 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the confirm of one message has waited for, as the leader of its queue saw it.
+ * A trace of the steps that one message's confirm waited for, as observed by the queue's leader.
  *
- * @param steps in the order of their times; empty when no message came
+ * @param steps in chronological order; empty if no message arrived
  */
 public record MessageTrace(List<Step> steps) {
     /**
-     * One thing that happened to the message.
+     * One step in the trace of a message.
      *
-     * @param micros since the leader accepted the message; null when it had not happened at the end of the trace
+     * @param micros the time since the leader accepted the message; null if the step was still pending when the trace
+     *     ended
      */
     public record Step(@Nullable Long micros, String node, String what) {}
 }

@@ -2,9 +2,9 @@ package io.leveret.model.control;
 
 import java.io.IOException;
 
-/** A node offers no TLS to a client that requires it. The request was not sent. */
+/** Thrown when the client requires TLS but the node does not offer it. The request was not sent. */
 public final class PlainNodeException extends IOException {
-    /** The variable of nodes, admins and the CLI that requires TLS. */
+    /** The environment variable that makes nodes, admins and the CLI require TLS. */
     public static final String SETTING = "LEVERET_REQUIRE_TLS";
 
     private static final long serialVersionUID = 1;

@@ -6,27 +6,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consequences of saving or deleting a policy. The code that places mirrors also
- * computes this preview.
+ * The consequences of saving or deleting a policy. The code that places mirrors also computes this preview.
  *
  * @param matched queues that the pattern and apply-to match
  * @param applied queues that the policy would apply to
  * @param leadersMoved queues whose leader would move to another node
  * @param mirrorsAdded mirrors that would be created
  * @param mirrorsDropped mirrors that would be dropped after the new ones are in sync
- * @param bytesToCopy bytes of messages that mirrors would copy by themselves
- * @param lessSafe queues that would have fewer copies in sync, during the change or after it
+ * @param bytesToCopy bytes of messages that mirrors would copy automatically
+ * @param lessSafe queues that would have fewer in-sync replicas during or after the change
  * @param limited queues that may lose messages to a lower limit, or because they would drop what they refused before
  * @param expiring queues that would be deleted when unused, or sooner than before
- * @param blocked queues that would nack publishes, because {@code ha-min-in-sync} is above their copies in sync
- * @param weakened mirrored queues that would confirm with fewer copies, or let a mirror lead that is not in sync
+ * @param blocked queues that would nack publishes, because {@code ha-min-in-sync} exceeds their in-sync replicas
+ * @param weakened mirrored queues that would confirm with fewer replicas, or promote a mirror that is not in sync
  * @param deadLettersLost queues that would lose their dead-letter exchange, or its strategy {@code at-least-once}
  * @param alternatesLost exchanges that would lose their alternate exchange
- * @param unsynchronised queues whose mirrors would lack the backlog until an operator synchronises them; null from a node
- *     before release 1.1.0, which cannot tell
- * @param withoutMirror queues that would have no mirror, although their policy asks for one
+ * @param unsynchronised queues whose mirrors would lack the backlog until an operator synchronises them; null from a
+ *     node before release 1.1.0, which does not report it
+ * @param withoutMirror queues that would have no mirror, although their policy requires one
  * @param ties policies of equal priority that match the same queues
- * @param queues at most 100 of the queues that would change, beginning with the less safe ones
+ * @param queues at most 100 of the queues that would change, the less safe ones first
  */
 public record PolicyPreview(
         int matched,
@@ -48,10 +47,10 @@ public record PolicyPreview(
         List<QueueChange> queues) {
 
     /**
-     * The change of one queue.
+     * The change in one queue's placement.
      *
-     * @param before the nodes with a copy now, the leader first
-     * @param after the nodes with a copy after the change, the leader first
+     * @param before the nodes that have a replica now, leader first
+     * @param after the nodes that would have a replica after the change, leader first
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record QueueChange(String name, @Nullable String policy, List<String> before, List<String> after) {}

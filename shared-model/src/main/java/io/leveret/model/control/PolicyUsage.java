@@ -3,7 +3,7 @@ package io.leveret.model.control;
 import java.util.List;
 
 /**
- * The effect of a policy now: an element of {@code GET /policies/usage}.
+ * The current effect of a policy, as listed by {@code GET /policies/usage}.
  *
  * @param matched queues that the pattern and apply-to match
  * @param applied queues that the policy applies to

@@ -6,11 +6,11 @@ import io.leveret.model.view.QueueView;
 import java.util.List;
 
 /**
- * Queues of one vhost that are alike: they have the same flags, policies and state, and their copies are on the same
- * nodes in the same states. Whatever the loss of a node does to one of them, it does to all.
+ * A group of queues in one vhost with the same flags, policies and state, whose replicas are on the same nodes and in
+ * the same states. The loss of a node affects all of them in the same way.
  *
- * @param example the first of them; it need not have figures
- * @param names the names of all, sorted
+ * @param example the first queue of the group; it may lack statistics
+ * @param names the names of all queues in the group, sorted
  */
 public record QueueGroup(QueueView example, List<String> names) {
     @JsonIgnore

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A figure by which queues can be compared. */
+/** A statistic by which queues can be ranked. */
 public enum QueueMeasure {
     READY,
     UNACKED,
@@ -18,12 +18,12 @@ public enum QueueMeasure {
     DELIVER_RATE,
     ACK_RATE;
 
-    /** The name in a path. */
+    /** Returns the name used in URL paths. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The value for one queue; 0 when it is not known. */
+    /** Returns the value for one queue, or 0 if it is unknown. */
     public double of(@Nullable QueueFigures queueStats, @Nullable MessageStats stats) {
         return switch (this) {
             case READY -> count(queueStats, QueueFigures::ready);

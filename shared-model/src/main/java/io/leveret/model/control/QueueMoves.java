@@ -1,4 +1,4 @@
 package io.leveret.model.control;
 
-/** A part of a {@link RebalancePlan}: one node would hand the leaders, or the replicas, of so many queues to another. */
+/** An entry of a {@link RebalancePlan}: how many leaders or replicas would move from one node to another. */
 public record QueueMoves(String from, String to, int queues) {}

@@ -3,5 +3,5 @@ package io.leveret.model.control;
 import java.util.List;
 import java.util.Map;
 
-/** The queues that one page shows: their names, by vhost. */
+/** The names of the queues shown on one page, by vhost. */
 public record QueueNames(Map<String, List<String>> names) {}

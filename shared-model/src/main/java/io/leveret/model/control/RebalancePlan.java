@@ -3,8 +3,8 @@ package io.leveret.model.control;
 import java.util.List;
 
 /**
- * What a rebalance would do.
+ * The moves that a rebalance would perform.
  *
- * @param notes why some replicas stay where they are, in a sentence each
+ * @param notes one sentence for each reason why some replicas would not move
  */
 public record RebalancePlan(List<QueueMoves> replicas, List<QueueMoves> leaders, List<String> notes) {}

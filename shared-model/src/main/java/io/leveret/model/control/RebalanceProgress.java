@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * The last rebalance that a node has begun. After its end, whatever has not moved stays where it is.
+ * Progress of the last rebalance that a node started. Once it has ended, the remaining moves are abandoned.
  *
- * @param planned leaders
- * @param moved leaders
- * @param notes those of its {@link RebalancePlan}
+ * @param planned the number of leaders to move
+ * @param moved the number of leaders moved so far
+ * @param notes the notes of its {@link RebalancePlan}
  */
 public record RebalanceProgress(
         int planned,

@@ -1,25 +1,25 @@
 package io.leveret.model.control;
 
 /**
- * Binds requests to the node that they are for, so that a recorded one cannot be sent to another.
+ * Binds each request to its target node, so that it cannot be replayed against another node.
  *
- * <p>Each process of a node chooses a random name when it starts. The signed nonce of a request begins with this name
- * and a dot. A node refuses a nonce with another name, and its answer has the right one: then {@link SignedClient} sends
- * the request again with a new nonce. A nonce without a dot comes from a client of an earlier version.
+ * <p>Each node process chooses a random name at startup. The signed nonce of a request starts with this name and a dot.
+ * A node rejects a nonce with a different name and returns the correct name, and {@link SignedClient} then retries with
+ * a new nonce. A nonce without a dot comes from an older client.
  */
 public final class Receivers {
-    /** In every answer: the name of the process. */
+    /** Header with the name of the node process, present in every response. */
     public static final String HEADER = "Leveret-Receiver";
 
-    /** In a refusal of a node that speaks TLS: {@link ControlSignature#vouch} for each certificate, with commas between. */
+    /** Header in a TLS node's rejections: comma-separated {@link ControlSignature#vouch} values of its certificates. */
     public static final String TLS_HEADER = "Leveret-Tls";
 
-    /** The status for a request that is bound to another process. Nothing was done. */
+    /** HTTP status for a request that is bound to another process. The request was not executed. */
     public static final int MISDIRECTED = 421;
 
     private Receivers() {}
 
-    /** Whether a node of this name may accept the nonce. */
+    /** Returns whether the process with the given name may accept the nonce. */
     public static boolean isFor(String name, String nonce) {
         int dot = nonce.indexOf('.');
         return dot < 0 || nonce.substring(0, dot).equals(name);

@@ -17,11 +17,11 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of the control API, for nodes, the admin and the CLI. It signs each request ({@link ControlSignature}), and
- * sends it once more if the node has restarted ({@link Receivers}). It first greets a node with an empty request, whose
- * refusal has the node's name and says whether it speaks TLS.
+ * The control API client of nodes, the admin and the CLI. It signs each request ({@link ControlSignature}), and retries
+ * once if the node has restarted ({@link Receivers}). On first contact it sends an empty probe request, whose rejection
+ * carries the process name and indicates whether the node supports TLS.
  *
- * <p>Any thread. Bound: one entry for each address.
+ * <p>Thread-safe. Bound: one entry per address.
  */
 public final class SignedClient {
     private static final int NONCE_BYTES = 18;
@@ -34,28 +34,28 @@ public final class SignedClient {
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
     private @Nullable SSLContext tls;
 
-    /** @param vouchers for its certificates, made with this nonce; empty if it speaks no TLS */
+    /** A known node process. {@code vouchers} prove its certificates for {@code nonce}, and are empty without TLS. */
     private record Node(String name, String nonce, List<String> vouchers) {
         static final Node UNKNOWN = new Node("", "", List.of());
     }
 
     private record Exchange(String nonce, ControlResponse response) {}
 
-    /** Sends a request as it is, and waits for the response. */
+    /** Sends a request unmodified, and waits for the response. */
     @FunctionalInterface
     public interface Transport {
         ControlResponse send(ControlRequest request) throws IOException;
     }
 
-    /** Sends a request as it is, without blocking. */
+    /** Sends a request unmodified, without blocking. */
     @FunctionalInterface
     public interface AsyncTransport {
         CompletableFuture<ControlResponse> sendAsync(ControlRequest request);
     }
 
     /**
-     * @param randomBytes fills an array with bytes that nobody can guess
-     * @param isTlsRequired otherwise somebody who can change the answer to a greeting can keep TLS off
+     * @param randomBytes fills an array with cryptographically secure random bytes
+     * @param isTlsRequired if false, an attacker who can alter the probe's response can downgrade to plain HTTP
      */
     public SignedClient(
             ControlSignature signature, LongSupplier epochMillis, Consumer<byte[]> randomBytes, boolean isTlsRequired) {
@@ -89,7 +89,7 @@ public final class SignedClient {
         if (knownNode == null) {
             return probeAndSend(request, transport);
         }
-        // The node has another certificate now, or none. Nothing is sent before the handshake has succeeded.
+        // A failed handshake means that the certificate changed or is gone. Nothing was sent, so retrying is safe.
         return sendTo(knownNode, request, transport)
                 .exceptionallyCompose(failure -> failure.getCause() instanceof SSLHandshakeException
                         ? probeAndSend(request, transport)
@@ -137,14 +137,14 @@ public final class SignedClient {
                 .sendAsync(sign(request, nonce).withTls(node.vouchers().isEmpty() ? null : tls()))
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        // It may come back with other settings.
+                        // The node may restart with different settings.
                         nodes.remove(request.address(), node);
                     }
                 })
                 .thenApply(response -> new Exchange(nonce, response));
     }
 
-    /** Made on demand, because it would slow each start of the CLI down. */
+    /** Returns the TLS context, created lazily because it would slow down every start of the CLI. */
     private synchronized SSLContext tls() {
         if (tls == null) {
             tls = VouchedTrustManager.createContext(certificate -> nodes.values().stream()

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects among the queues that have an unsynchronised mirror.
+ * A filter that selects which of the queues with unsynchronised mirrors to synchronise.
  *
- * @param vhost null for all
- * @param policy the policy that applies to them; null for any
+ * @param vhost null for all vhosts
+ * @param policy the policy that must apply to the queues; null for any
  */
 public record SyncRequest(@Nullable String vhost, @Nullable String policy) {
     public static final SyncRequest ALL = new SyncRequest(null, null);
@@ -16,7 +16,7 @@ public record SyncRequest(@Nullable String vhost, @Nullable String policy) {
         return (vhost == null || vhost.equals(queueVhost)) && (policy == null || policy.equals(queuePolicy));
     }
 
-    /** @param notStarted queues whose leader did not respond, or runs an earlier release */
+    /** The result. {@code notStarted} counts queues whose leader did not respond or runs an older release. */
     public record Result(
             long started, @JsonProperty("not_started") long notStarted) {}
 }

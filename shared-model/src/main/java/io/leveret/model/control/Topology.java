@@ -5,22 +5,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the ways that messages can take through a vhost, small enough for one picture.
+ * A section of a vhost's routing graph, small enough for one diagram.
  *
- * @param matching the number of exchanges and queues from which the search could start, on all pages
- * @param page the number of this page, from 1
+ * @param matching the number of exchanges and queues that qualify as starting points, across all pages
+ * @param page the number of this page, starting at 1
  */
 public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, int page) {
-    /** The number of exchanges and queues from which one page starts. */
+    /** Number of starting points (exchanges and queues) per page. */
     public static final int STARTS = 12;
 
     /**
      * An exchange or a queue.
      *
-     * @param type such as {@code topic} or {@code classic}; null when something leads to it, and it does not exist
-     * @param isStart whether the search started here
-     * @param moreSources the number of its sources that were left out for lack of room
-     * @param moreDestinations the same for its destinations
+     * @param type such as {@code topic} or {@code classic}; null if the object is referenced but does not exist
+     * @param isStart whether this vertex is a starting point of the search
+     * @param moreSources the number of its sources omitted because of the size limit
+     * @param moreDestinations the number of its destinations omitted because of the size limit
      */
     public record Vertex(
             String name,
@@ -30,7 +30,7 @@ public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, in
             @JsonProperty("more_sources") int moreSources,
             @JsonProperty("more_destinations") int moreDestinations) {}
 
-    /** Why messages go from one vertex to another. */
+    /** The mechanism that routes messages from one vertex to another. */
     public enum Reason {
         BINDING,
         ALTERNATE,
@@ -38,11 +38,11 @@ public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, in
     }
 
     /**
-     * All ways with one reason between two vertices.
+     * All routes of one kind between two vertices.
      *
-     * @param from an index of the vertices, as is {@code to}
-     * @param keys the first routing keys, each with the arguments of its binding
-     * @param count the number of bindings; 1 for another reason
+     * @param from an index into the list of vertices, as is {@code to}
+     * @param keys the first few routing keys, each with the arguments of its binding
+     * @param count the number of bindings; 1 for other kinds of route
      */
     public record Edge(int from, int to, Reason reason, List<String> keys, int count) {}
 }

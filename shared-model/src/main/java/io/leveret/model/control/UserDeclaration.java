@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The body of {@code PUT /users/…}, with a password or a hash. Without both the user cannot log in with a password. */
+/** The body of {@code PUT /users/…}, with a password or a hash. With neither, password login is disabled. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UserDeclaration(
         @Nullable String password,

@@ -2,5 +2,5 @@ package io.leveret.model.control;
 
 import org.jspecify.annotations.Nullable;
 
-/** The body that sets a parameter or a limit: any JSON value. */
+/** The request body for setting a parameter or a limit. It holds any JSON value. */
 public record Value(@Nullable Object value) {}

@@ -11,8 +11,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Trusts the certificates that nodes have vouched for with the cluster's secret. So a client needs no CA file, may call a
- * node by any address, and does not take the holder of a client certificate for a node. Any thread.
+ * Trusts only certificates that a node has vouched for using the cluster secret. A client therefore needs no CA file,
+ * may reach a node at any address, and cannot mistake the holder of a client certificate for a node. Thread-safe.
  */
 final class VouchedTrustManager extends X509ExtendedTrustManager {
     private final Predicate<byte[]> isVouchedFor;
@@ -21,7 +21,7 @@ final class VouchedTrustManager extends X509ExtendedTrustManager {
         this.isVouchedFor = isVouchedFor;
     }
 
-    /** @param isVouchedFor gets a certificate in DER */
+    /** Creates a TLS context that trusts the DER-encoded certificates accepted by the predicate. */
     static SSLContext createContext(Predicate<byte[]> isVouchedFor) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");

@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that the queues would be in without some nodes. It includes harm that exists already.
+ * A forecast of the state of the queues if the given nodes were gone. It includes problems that already exist.
  *
- * @param nodes the nodes in question
- * @param hasMajority whether a majority of the voters would remain and reach each other; if not, every queue stops
+ * @param nodes the nodes assumed to be gone
+ * @param hasMajority whether a connected majority of the voters would remain; if not, every queue stops
  * @param isSafe whether a majority is left, every queue continues with all its messages, and no network problem remains
- * @param effects those that some queue would suffer, the worst first
+ * @param effects the effects that apply to at least one queue, worst first
  * @param networkProblems a message for each broken link and each unresponsive node; empty if the departure is safe
  */
 public record WhatIf(
@@ -22,7 +22,7 @@ public record WhatIf(
         @JsonProperty("safe") boolean isSafe,
         List<Affected> effects,
         @JsonProperty("network_problems") List<String> networkProblems) {
-    /** Of each effect, so many queues are named. */
+    /** Maximum number of queues listed per effect. */
     public static final int NAMED_MAX = 100;
 
     /** Releases before 1.2.0 report no network problems. */
@@ -34,7 +34,7 @@ public record WhatIf(
         this(nodes, hasMajority, isSafe, effects, List.of());
     }
 
-    /** The same, naming only queues of these vhosts. The counts stay, or the answer would be too hopeful. */
+    /** Returns a copy that lists only queues of the given vhosts, but keeps the counts to show the full risk. */
     public WhatIf naming(Predicate<String> vhostFilter) {
         return new WhatIf(
                 nodes,
@@ -44,7 +44,7 @@ public record WhatIf(
                 networkProblems);
     }
 
-    /** What becomes of a queue. The worst comes first. */
+    /** The effect on a queue, ordered from worst to best. */
     public enum Effect {
         DELETED("be deleted, because no replica is left of a transient queue"),
         INCOMPLETE("go on without the messages that only an absent node has"),
@@ -64,18 +64,18 @@ public record WhatIf(
             return compareTo(NACKS) <= 0;
         }
 
-        /** Its name in JSON. */
+        /** Returns the name used in JSON. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * The queues with one effect.
+     * The queues that share one effect.
      *
-     * @param effect the name of an {@link Effect} in lower case, so that a later release can add one
+     * @param effect the lower-case name of an {@link Effect}; a string, so that later releases can add effects
      * @param summary such as "3 queues would stop until a node returns"
-     * @param queues the first {@link #NAMED_MAX}
+     * @param queues the first {@link #NAMED_MAX} queues
      */
     public record Affected(
             String effect,
@@ -101,7 +101,7 @@ public record WhatIf(
     }
 
     /**
-     * @param leader null if it would have none
+     * @param leader null if the queue would have no leader
      * @param messagesOn absent nodes that may have messages which the leader lacks
      */
     public record AffectedQueue(

@@ -1,4 +1,4 @@
-/** Requests and answers of a node's control API. */
+/** Requests and responses of a node's control API. */
 @NullMarked
 package io.leveret.model.control;
 

@@ -10,7 +10,7 @@ public enum ApplyTo {
     EXCHANGES("exchanges"),
     CLASSIC_QUEUES("classic_queues"),
     QUORUM_QUEUES("quorum_queues"),
-    /** There are no streams, so such a policy is kept and applies to nothing. */
+    /** Leveret has no streams, so such a policy is stored but never applies. */
     STREAMS("streams");
 
     private final String keyword;
@@ -19,12 +19,12 @@ public enum ApplyTo {
         this.keyword = keyword;
     }
 
-    /** As written in JSON and on the command line. */
+    /** Returns the name used in JSON and on the command line. */
     public String word() {
         return keyword;
     }
 
-    /** The constant for a word, or nothing. Upper and lower case are different. */
+    /** Returns the constant with the given case-sensitive name, or empty if there is none. */
     public static Optional<ApplyTo> of(String keyword) {
         return Arrays.stream(values())
                 .filter(kind -> kind.keyword.equals(keyword))

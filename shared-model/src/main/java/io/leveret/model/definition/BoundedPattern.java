@@ -9,24 +9,24 @@ import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A regular expression from a user, which may match any part of a name. No expression can hold a thread: the most costly
- * take some milliseconds for a name. The result depends only on the expression and the name, so that all nodes get the
- * same. Immutable; any thread.
+ * A user-supplied regular expression with a bounded matching time. It may match any part of a name, and the most
+ * expensive expressions take a few milliseconds per name. The result depends only on the expression and the name, so
+ * all nodes agree on it. Immutable and thread-safe.
  *
- * <p>{@code java.util.regex} matches it, since it is fast for the expressions that people write, and has nearly all of
- * PCRE. It tries one match after the other, which takes for ever for an expression such as {@code (a+)+b}. So it may only
- * read a number of characters for a name. After that, RE2 decides, whose time grows with the length of the name. RE2 has
- * no look-around and no back-references: an expression with these is undecided when the bound is reached, and counts as
- * not matching.
+ * <p>{@code java.util.regex} is tried first, because it is fast for typical expressions and supports nearly all of
+ * PCRE. But it backtracks, which takes exponential time for an expression such as {@code (a+)+b}, so it may read only a
+ * limited number of characters per name. Past that limit, RE2 takes over, which runs in linear time. RE2 supports
+ * neither look-around nor back-references, so an expression that uses them is then undecided and counts as not
+ * matching.
  */
 public final class BoundedPattern {
     private static final int MAX_EXPRESSION_LENGTH = 4096;
-    /** Characters that {@code java.util.regex} may read for a name. */
+    /** Maximum number of character reads by {@code java.util.regex} per name. */
     private static final int MAX_READS = 20_000;
-    /** Steps that it may take for a name. It has no hook to count them, so this bounds the characters, too. */
+    /** Maximum number of matching steps per name. Steps cannot be counted, so this lowers the read limit instead. */
     private static final int MAX_STEPS = 2_000_000;
 
-    /** The usual stack of 1 MiB holds more than this of the engine's calls, even before they are compiled. */
+    /** Maximum recursion depth of the engine. A default 1 MiB stack holds more frames, even before JIT compilation. */
     private static final int MAX_FRAMES = 7_000;
 
     private static final Optional<Boolean> FOUND = Optional.of(true);
@@ -36,7 +36,7 @@ public final class BoundedPattern {
     private final Pattern pattern;
     private final int maxReads;
 
-    /** Null before its first use, which few expressions ever have. */
+    /** The RE2 fallback, created lazily because few expressions ever need it. */
     private volatile @Nullable LinearPattern fallback;
 
     private BoundedPattern(String expression, PatternAnalyzer structure) {
@@ -46,7 +46,7 @@ public final class BoundedPattern {
     }
 
     /** @throws IllegalArgumentException when the expression is not valid, or could take too long */
-    @SuppressWarnings("IllegalCatch") // the parser of the JDK fails with other exceptions, too
+    @SuppressWarnings("IllegalCatch") // the JDK's parser also throws undocumented exceptions
     public static BoundedPattern compile(String expression) {
         if (expression.length() > MAX_EXPRESSION_LENGTH) {
             throw new PatternRejectedException("longer than " + MAX_EXPRESSION_LENGTH + " characters");
@@ -60,13 +60,13 @@ public final class BoundedPattern {
         }
     }
 
-    /** Whether the expression matches a part of the text within the bound. Never throws. */
+    /** Returns whether the expression matches any part of the text, or false if undecided. Never throws. */
     public boolean isIn(String text) {
         return search(text).orElse(false);
     }
 
-    /** The same, but empty when neither engine can tell within its bound. */
-    @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that it has compiled
+    /** Like {@link #isIn}, but returns empty if neither engine can decide within its limit. */
+    @SuppressWarnings("IllegalCatch") // the engine throws for some expressions that compiled
     public Optional<Boolean> search(String text) {
         try {
             return pattern.matcher(new ReadLimitedCharSequence(text, maxReads)).find() ? FOUND : NOT_FOUND;
@@ -75,7 +75,7 @@ public final class BoundedPattern {
         }
     }
 
-    /** Whether {@link #search} may be empty for some text. */
+    /** Returns whether {@link #search} can return empty for some input. */
     public boolean mayBeUndecided() {
         return fallback().search("").isEmpty();
     }
@@ -89,7 +89,7 @@ public final class BoundedPattern {
         return result;
     }
 
-    /** The error in an expression, or nothing. */
+    /** Returns the error in an expression, or empty if it is valid. */
     static Optional<PatternError> validate(String expression) {
         try {
             compile(expression);
@@ -102,8 +102,8 @@ public final class BoundedPattern {
     }
 
     /**
-     * The error in a valid expression whose search in a name might overflow the stack. Whether it does differs between
-     * nodes, and so would the result.
+     * Returns an error if matching a valid expression might overflow the stack. An overflow depends on the node, so
+     * nodes could disagree on the result.
      */
     static Optional<PatternError> validateDepth(String expression) {
         return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > MAX_FRAMES
@@ -131,6 +131,6 @@ public final class BoundedPattern {
         return new PatternError(description.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
     }
 
-    /** An error, and the index where the parser found it. */
+    /** An error message and the index at which the parser found the error. */
     record PatternError(String message, int index) {}
 }

@@ -5,21 +5,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user with whose rights a shovel, an upstream or a migration runs.
+ * The user whose permissions a shovel, an upstream or a migration runs with.
  *
- * @param grant null for an internal user, whose rights are looked up for each check
+ * @param grant null for an internal user, whose permissions are looked up on each check
  */
 public record Creator(UserName name, @Nullable Grant grant) {
-    /** An internal user. */
+    /** Creates an instance for an internal user. */
     public Creator(UserName name) {
         this(name, null);
     }
 
     /**
-     * What an external backend gave the user at the time, since no password or token is stored.
+     * A snapshot of the permissions that an external backend granted, since no password or token is stored.
      *
-     * @param backend an entry of the chain, such as {@code ldap} or {@code ldap+internal}
-     * @param scopes such as {@code read:VHOST/NAME/KEY} or {@code queue read:VHOST/NAME}; unused if the permissions are internal
+     * @param backend an entry of the authentication chain, such as {@code ldap} or {@code ldap+internal}
+     * @param scopes such as {@code read:VHOST/NAME/KEY} or {@code queue read:VHOST/NAME}; unused if the permissions are
+     *     internal
      */
     public record Grant(String backend, List<String> tags, List<String> scopes) {
         public Grant {
@@ -28,12 +29,12 @@ public record Creator(UserName name, @Nullable Grant grant) {
         }
     }
 
-    /** Whether the permissions and tags of the internal user with this name count. */
+    /** Returns whether the permissions and tags of the internal user with this name apply. */
     public boolean hasInternalRights() {
         return grant == null || grant.backend().endsWith("+internal");
     }
 
-    /** Whether both are the same person, perhaps with other rights. */
+    /** Returns whether both refer to the same user, even if the permissions differ. */
     public boolean isSameUser(Creator other) {
         if (!name.equals(other.name)) {
             return false;

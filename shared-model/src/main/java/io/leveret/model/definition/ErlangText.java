@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class ErlangText {
     private ErlangText() {}
 
-    /** The value as an Erlang term: {@code <<"x">>} for a text. */
+    /** Formats a value as an Erlang term, for example {@code <<"x">>} for a string. */
     public static String of(@Nullable Object value) {
         if ("".equals(value)) {
             return "<<>>";

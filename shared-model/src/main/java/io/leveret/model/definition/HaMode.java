@@ -5,11 +5,11 @@ import java.util.Optional;
 
 /** The values of ha-mode: how a policy chooses the nodes that hold a queue. */
 public enum HaMode {
-    /** Every node. */
+    /** Mirrors the queue to every node. */
     ALL("all"),
-    /** The number of nodes in ha-params, or all nodes when there are fewer. */
+    /** Uses the number of nodes given in ha-params, or all nodes if there are fewer. */
     EXACTLY("exactly"),
-    /** The nodes that ha-params lists. */
+    /** Uses the nodes listed in ha-params. */
     NODES("nodes");
 
     private final String keyword;
@@ -18,12 +18,12 @@ public enum HaMode {
         this.keyword = keyword;
     }
 
-    /** As written in a policy. */
+    /** Returns the name used in policies. */
     public String word() {
         return keyword;
     }
 
-    /** The constant for a word, or nothing. Upper and lower case are different. */
+    /** Returns the constant with the given case-sensitive name, or empty if there is none. */
     public static Optional<HaMode> of(String keyword) {
         return Arrays.stream(values())
                 .filter(mode -> mode.keyword.equals(keyword))

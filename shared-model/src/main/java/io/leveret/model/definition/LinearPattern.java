@@ -7,21 +7,21 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An expression for RE2, whose time grows only with the length of the text. Immutable; any thread. */
+/** An expression compiled with RE2, which matches in linear time. Immutable and thread-safe. */
 final class LinearPattern {
-    /** Old forms of Cyrillic letters. RE2/J searches for their other cases for ever: github.com/google/re2j/issues/168. */
+    /** Old Cyrillic letter forms on which RE2/J's case folding loops forever: github.com/google/re2j/issues/168. */
     private static final int FIRST_HANGING_CODE_POINT = 0x1C80;
 
     private static final int LAST_HANGING_CODE_POINT = 0x1C88;
 
-    /** RE2/J skips this search for a range that has all letters between these two. */
+    /** RE2/J skips case folding for a range that covers everything between these two code points. */
     private static final int FIRST_FOLDED_CODE_POINT = 'A';
 
     private static final int LAST_FOLDED_CODE_POINT = 0x1044F;
 
     private static final Pattern CASE_INSENSITIVE_FLAG = Pattern.compile("\\(\\?[msU]*i");
 
-    /** A character or an escape. The groups have a hexadecimal and an octal number. */
+    /** Matches one character or escape sequence. The groups capture a hexadecimal and an octal number. */
     private static final Pattern TOKEN =
             Pattern.compile("\\\\x(\\{\\p{XDigit}++}|\\p{XDigit}{2})|\\\\([0-7]{1,3})|\\\\?.", Pattern.DOTALL);
 
@@ -31,7 +31,7 @@ final class LinearPattern {
         compiled = mayHangCompiler(expression) ? null : compile(expression);
     }
 
-    @SuppressWarnings("IllegalCatch") // RE2 refuses the parts of PCRE that it lacks, and has faults of its own
+    @SuppressWarnings("IllegalCatch") // RE2 rejects unsupported PCRE features, and has bugs of its own
     private static com.google.re2j.@Nullable Pattern compile(String expression) {
         try {
             return com.google.re2j.Pattern.compile(expression);
@@ -40,8 +40,8 @@ final class LinearPattern {
         }
     }
 
-    /** Empty when RE2 cannot tell. */
-    @SuppressWarnings("IllegalCatch") // as above
+    /** Returns whether the expression matches any part of the text, or empty if RE2 cannot evaluate it. */
+    @SuppressWarnings("IllegalCatch") // RE2 has bugs of its own
     Optional<Boolean> search(String text) {
         try {
             return Optional.ofNullable(compiled).map(each -> each.matcher(text).find());
@@ -50,7 +50,7 @@ final class LinearPattern {
         }
     }
 
-    /** Errs on the side of caution: after a bracket, every hyphen counts as a range. */
+    /** Returns whether RE2/J might hang. To be safe, every hyphen after a bracket is treated as a range. */
     private static boolean mayHangCompiler(String expression) {
         if (!CASE_INSENSITIVE_FLAG.matcher(expression).find()) {
             return false;

@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ha-* keys of an effective policy ask for.
+ * The mirroring settings defined by the ha-* keys of an effective policy.
  *
- * @param count replicas for {@code exactly}, else 0
- * @param nodes listed nodes for {@code nodes}, else empty
- * @param syncBatchSize messages; 0: the node's own default
- * @param isPromotedOnShutdown whether an unsynchronised mirror may lead after a clean stop
- * @param isPromotedOnFailure whether an unsynchronised mirror may lead after a failure
+ * @param count the number of replicas for {@code exactly}, otherwise 0
+ * @param nodes the listed nodes for {@code nodes}, otherwise empty
+ * @param syncBatchSize in messages; 0 for the node's default
+ * @param isPromotedOnShutdown whether an unsynchronised mirror may be promoted after a clean stop
+ * @param isPromotedOnFailure whether an unsynchronised mirror may be promoted after a failure
  * @param minInSync publishes are refused while fewer replicas are in sync
- * @param isLostReplaced whether {@code exactly} makes a new mirror elsewhere when a node goes down
+ * @param isLostReplaced whether {@code exactly} creates a new mirror elsewhere when a node goes down
  */
 public record MirroringPolicy(
         HaMode mode,
@@ -30,7 +30,7 @@ public record MirroringPolicy(
         boolean isLostReplaced) {
     private static final int DEFAULT_QUORUM_REPLICAS = 3;
 
-    /** What the merged keys of the policies ask for; null without a known {@code ha-mode}. */
+    /** Parses the merged policy keys. Returns null if they have no valid {@code ha-mode} and parameters. */
     public static @Nullable MirroringPolicy of(Map<String, Object> keys) {
         HaMode mode = keys.get(PolicyKeys.HA_MODE) instanceof String modeName
                 ? HaMode.of(modeName).orElse(null)
@@ -49,8 +49,7 @@ public record MirroringPolicy(
                         .map(NodeName::new)
                         .toList()
                 : List.of();
-        // After a merge, the parameters may come from another policy than the mode, and not fit to it. Then there is no
-        // mirroring.
+        // After a merge, ha-params may come from a different policy than ha-mode. A mismatch disables mirroring.
         if ((mode == HaMode.EXACTLY && count < 1) || (mode == HaMode.NODES && nodes.isEmpty())) {
             return null;
         }
@@ -73,8 +72,8 @@ public record MirroringPolicy(
     }
 
     /**
-     * What a quorum queue gets, whatever the policies ask for: three copies, or as many as its {@code
-     * x-quorum-initial-group-size}. A publish needs more than half of them.
+     * Returns the settings of a quorum queue, which ignores policies. It has {@code x-quorum-initial-group-size}
+     * replicas (three by default), and a publish needs a majority of them.
      */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
         int replicaCount = arguments.get("x-quorum-initial-group-size") instanceof Number size
@@ -84,27 +83,27 @@ public record MirroringPolicy(
                 HaMode.EXACTLY, replicaCount, List.of(), true, 0, false, false, Majority.of(replicaCount), true);
     }
 
-    /** Whether it asks for more than one replica, whatever nodes the cluster has. */
+    /** Returns whether the policy requests more than one replica, regardless of the cluster's size. */
     public boolean asksForMirrors() {
         return mode == HaMode.ALL || count > 1 || nodes.size() > 1;
     }
 
-    /** How many replicas must be in sync for a publish to be accepted, in a cluster of so many data nodes. */
+    /** Returns how many replicas must be in sync to accept a publish, given the number of data nodes. */
     public int neededInSync(boolean isQuorum, int dataNodeCount) {
-        // A smaller cluster has fewer copies of a quorum queue, and needs more than half of those.
+        // In a smaller cluster a quorum queue has fewer replicas, and needs a majority of those.
         return isQuorum ? Math.min(minInSync, Majority.of(dataNodeCount)) : minInSync;
     }
 
-    /** How many replicas stay in sync however far they lag, if a publish needs so many. */
+    /** Returns how many replicas must stay in the in-sync set however far they lag, given how many a publish needs. */
     public static int keptByEviction(int neededInSync) {
         return Math.max(2, neededInSync);
     }
 
     /**
-     * Whether a mirror that lacks messages may become the leader when none is in sync.
+     * Returns whether an unsynchronised mirror may be promoted when no mirror is in sync.
      *
      * @param policy null for a queue that still has mirrors after its policy was removed
-     * @param isShutdown whether the leader's node was stopped on purpose, and has not failed
+     * @param isShutdown true if the leader's node was stopped deliberately, false if it failed
      */
     public static boolean promotesUnsynchronised(@Nullable MirroringPolicy policy, boolean isShutdown) {
         if (policy == null) {

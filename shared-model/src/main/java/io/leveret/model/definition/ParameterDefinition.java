@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A runtime parameter of a vhost, such as a shovel or the vhost's limits.
  *
  * @param value a JSON value
- * @param creator whose permissions count when the parameter takes effect; null for the operator, who may do everything
+ * @param creator the user whose permissions apply to the parameter; null for the operator, who has full permissions
  */
 public record ParameterDefinition(
         VhostName vhost,
@@ -17,17 +17,17 @@ public record ParameterDefinition(
         Object value,
         @Nullable Creator creator) {
 
-    /** The same parameter with another creator. */
+    /** Returns a copy with the given creator. */
     public ParameterDefinition by(@Nullable Creator user) {
         return new ParameterDefinition(vhost, component, name, value, user);
     }
 
-    /** Whether the tag policymaker is not enough to change such a parameter. */
+    /** Returns whether changing such a parameter requires the administrator tag rather than policymaker. */
     public static boolean isForAdministrators(String component, Object value) {
         return component.equals("vhost-limits") || isStandbyLink(component, value);
     }
 
-    /** Whether it is the shovel of a passive cluster, whose URIs have the password of an administrator. */
+    /** Returns whether the parameter is a passive cluster's shovel, whose URIs contain an administrator's password. */
     public static boolean isStandbyLink(String component, Object value) {
         return component.equals("shovel")
                 && value instanceof Map<?, ?> shovel

@@ -6,39 +6,39 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads how a regular expression is built, to judge its cost before an engine compiles it. Errors are left to the
- * engine. Pure; reading takes time in proportion to the length of the expression.
+ * Parses a regular expression to estimate its cost before an engine compiles it. Syntax errors are left to the engine.
+ * Deterministic, and linear in the length of the expression.
  *
- * <p>The <em>size</em> counts each element as often as the repetitions around it say: {@code (ab){10}} has more than 20.
- * RE2 follows all matches at once, and does at most that much work for each character of a name.
+ * <p>The <em>size</em> is the number of elements after expanding repetitions, so that of {@code (ab){10}} exceeds 20.
+ * RE2 tracks all candidate matches in parallel, and does at most that much work per input character.
  *
- * <p>The <em>idle steps</em> bound how many elements {@code java.util.regex} tries between two characters that it reads.
- * It tries one match after the other, and {@code (|){30}} can match nothing in 2^30 ways.
+ * <p>The <em>idle steps</em> are an upper bound on the elements that {@code java.util.regex} tries between two
+ * character reads. It backtracks, and {@code (|){30}} can match the empty string in 2^30 ways.
  */
 final class PatternAnalyzer {
-    /** Names have at most 255 bytes, and so no use for more. */
+    /** Maximum size of an expression. Names are at most 255 bytes, so larger expressions are not needed. */
     private static final int MAX_SIZE = 5_000;
 
-    /** Enough for a choice between hundreds of names. */
+    /** Maximum number of idle steps, enough for an alternation of hundreds of names. */
     private static final int MAX_IDLE_STEPS = 1_500;
 
-    /** Engines call themselves for each level. */
+    /** Maximum nesting depth, because the engines recurse once per level. */
     private static final int MAX_DEPTH = 25;
 
-    /** A call for the start of a group, one for its end, and two for a choice in it. */
+    /** Stack frames per group: one for its start, one for its end, and two for an alternation inside it. */
     private static final int GROUP_FRAMES = 4;
 
     private static final int UNBOUNDED = -1;
     private static final int MAX_DIGITS = 8;
 
     private static final Pattern COUNTED_QUANTIFIER = Pattern.compile("\\{(\\d+)(?:(,)(\\d*))?}");
-    /** What follows the parenthesis of a group. The option x is missing: it would change how the rest is to be read. */
+    /** Matches the prefix after a group's opening parenthesis. Excludes flag x, which would change the syntax. */
     private static final Pattern GROUP_PREFIX =
             Pattern.compile("\\?(?:[:>=!]|<[=!]|P?<\\w+>|[imsuU]*(?:-[imsuU]+)?[:)])");
 
     private static final Pattern LONG_ESCAPE = Pattern.compile("\\\\(?:[xpPN]\\{[^}]*}|k<[^>]*>|c.)", Pattern.DOTALL);
     private static final Pattern NAMED_CLASS = Pattern.compile("\\[:([a-z]+):]");
-    /** The classes that {@code java.util.regex} names differently. */
+    /** POSIX character classes that have a different name in {@code java.util.regex}. */
     private static final Map<String, String> JAVA_CLASSES =
             Map.of("xdigit", "\\p{XDigit}", "space", "\\s", "word", "\\w", "ascii", "\\p{ASCII}");
 
@@ -49,47 +49,47 @@ final class PatternAnalyzer {
     private int depth;
     private boolean isInLookBehind;
 
-    /** The most frames that one round of a repeated group leaves on the stack. */
+    /** Maximum number of stack frames used by one iteration of any repeated group. */
     private long iterationFrames;
 
     /** @throws PatternRejectedException when the expression is too large, or nested too deeply */
     PatternAnalyzer(String expression) {
         text = expression;
         Cost cost = parseAlternation();
-        while (position < text.length()) { // there is a parenthesis too many, which the engines report
+        while (position < text.length()) { // unmatched closing parenthesis, which the engines report
             copy(1);
             cost = cost.followedBy(parseAlternation());
         }
         totalCost = cost;
     }
 
-    /** No engine should compile the expression. */
+    /** Thrown for an expression that must not be passed to any engine. */
     static final class PatternRejectedException extends IllegalArgumentException {
         PatternRejectedException(String reason) {
             super(reason);
         }
     }
 
-    /** At least 1. */
+    /** Returns the upper bound on idle steps, which is at least 1. */
     int idleSteps() {
         return (int) Math.max(1, totalCost.idleSteps);
     }
 
-    /** About how deep the calls of {@code java.util.regex} can nest for a text of this length. */
+    /** Estimates the recursion depth of {@code java.util.regex} for an input of the given length. */
     long frames(int inputLength) {
         return totalCost.frames + inputLength * (iterationFrames + 1);
     }
 
-    /** The expression with character classes as {@code java.util.regex} writes them. */
+    /** Returns the expression translated to the syntax of {@code java.util.regex}. */
     String toJavaSyntax() {
         return javaSyntax.toString();
     }
 
     /**
-     * A part of the expression.
+     * The cost of a subexpression.
      *
-     * @param emptyPaths in how many ways a match can go through this part, or through its rest, without reading a character
-     * @param frames the calls that one pass leaves on the stack, without those that read a character
+     * @param emptyPaths the number of paths through the subexpression, or through its remainder, that read no character
+     * @param frames the stack frames used by one pass, excluding those that read a character
      */
     private record Cost(long size, boolean canBeEmpty, long emptyPaths, long idleSteps, long frames) {
         static final Cost EMPTY = new Cost(0, true, 1, 0, 0);
@@ -103,7 +103,7 @@ final class PatternAnalyzer {
         }
 
         Cost followedBy(Cost next) {
-            // Between two parts that read, only the end of the one and the start of the other are idle.
+            // If both sides consume input, only the end of the first and the start of the second are idle.
             long steps = canBeEmpty || next.canBeEmpty
                     ? idleSteps + emptyPaths * next.idleSteps
                     : Math.max(idleSteps, next.idleSteps);
@@ -127,9 +127,9 @@ final class PatternAnalyzer {
         }
 
         Cost repeated(int min, int max) {
-            // A group without content counts, too: repeating it takes time.
+            // An empty group counts too, because repeating it takes time.
             long expandedSize = Math.max(1, size) * Math.max(1, Math.max(min, max));
-            // A round that cannot be empty reads. Of others, the engine tries two if there may be any number.
+            // A non-empty iteration always reads input. Otherwise, an unbounded quantifier is tried at least twice.
             int iterations = !canBeEmpty ? 1 : max == UNBOUNDED ? Math.max(2, min) : max;
             long totalPaths = 0;
             long iterationPaths = 1;
@@ -193,7 +193,7 @@ final class PatternAnalyzer {
         Cost cost = element;
         Cost repeated = parseQuantifier(cost);
         while (repeated != null) {
-            if (isAt('?') || isAt('+')) { // as few as possible, or as many without trying fewer
+            if (isAt('?') || isAt('+')) { // reluctant or possessive quantifier
                 copy(1);
             }
             cost = repeated;
@@ -202,7 +202,7 @@ final class PatternAnalyzer {
         return cost;
     }
 
-    /** Reads one repetition. Null when there is none here. */
+    /** Parses one quantifier and applies it to the element. Returns null if no quantifier follows. */
     private @Nullable Cost parseQuantifier(Cost element) {
         if (isAt('*') || isAt('+') || isAt('?')) {
             char quantifier = text.charAt(position);
@@ -242,7 +242,7 @@ final class PatternAnalyzer {
                 throw new PatternRejectedException("unrecognized character after (?");
             }
             String prefix = matcher.group();
-            if (prefix.startsWith("?P")) { // java.util.regex writes a named group without the P
+            if (prefix.startsWith("?P")) { // java.util.regex spells a named group without the P
                 javaSyntax.append('?');
                 position += 2;
                 copy(prefix.length() - 2);
@@ -250,7 +250,7 @@ final class PatternAnalyzer {
                 copy(prefix.length());
             }
             if (prefix.endsWith(")")) {
-                return Cost.EMPTY; // options for the rest of the group
+                return Cost.EMPTY; // inline flags for the rest of the group
             }
             isLookAround = prefix.endsWith("=") || prefix.endsWith("!");
             if (isLookAround && isInLookBehind) {
@@ -288,7 +288,7 @@ final class PatternAnalyzer {
         return isReference ? Cost.ANCHOR : Cost.CHARACTER;
     }
 
-    /** Reads a class such as {@code [^a-z[:digit:]]}. */
+    /** Parses a character class such as {@code [^a-z[:digit:]]}. */
     private void parseCharacterClass() {
         copy(isAt("[^") ? 2 : 1);
         if (isAt(']')) {
@@ -306,7 +306,7 @@ final class PatternAnalyzer {
                 throw new PatternRejectedException("\\Q and \\E are not supported in a character class");
             } else if (isAt('\\')) {
                 copy(Math.min(2, text.length() - position));
-            } else { // [ and & have a meaning of their own in java.util.regex
+            } else { // escape [ and &, which are special in java.util.regex
                 javaSyntax.append(isAt('[') || isAt('&') ? "\\" : "");
                 copy(1);
             }

@@ -45,7 +45,7 @@ public final class PolicyKeys {
     public static final String FEDERATION_UPSTREAM_SET = "federation-upstream-set";
     public static final String FEDERATION_UPSTREAM_PATTERN = "federation-upstream-pattern";
 
-    /** Of these keys the lower value counts, when a policy and an operator policy have one. */
+    /** Keys for which the lower value applies if both a policy and an operator policy define them. */
     public static final Set<String> LIMITS = Set.of(
             EXPIRES,
             MESSAGE_TTL,

@@ -7,28 +7,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which value of a key applies when a policy, an operator policy and a queue argument disagree. Nodes act on these rules,
- * and the management UI explains them. Pure.
+ * Decides which value of a key applies when a policy, an operator policy and a queue argument conflict. Nodes apply
+ * these rules, and the management UI explains them. Deterministic.
  */
 public final class PolicyPrecedence {
-    /** A queue argument is named like its policy key, with this prefix. */
+    /** Prefix that turns a policy key into the name of the corresponding queue argument. */
     public static final String ARGUMENT_PREFIX = "x-";
 
     private PolicyPrecedence() {}
 
-    /** Which of two values applies. */
+    /** A rule for choosing between two conflicting values. */
     public enum Rule {
-        /** The lower number. */
+        /** The lower number wins. */
         LOWER,
-        /** The value that asks for more replicas. */
+        /** The value that yields more replicas wins. */
         MORE_REPLICAS,
-        /** That of the operator policy. */
+        /** The operator policy wins. */
         OPERATOR_POLICY,
-        /** That of the queue argument. */
+        /** The queue argument wins. */
         ARGUMENT
     }
 
-    /** The rule between a policy and an operator policy. */
+    /** Returns the rule for a conflict between a policy and an operator policy. */
     public static Rule ofOperatorPolicy(String key) {
         if (key.equals(PolicyKeys.HA_MODE) || key.equals(PolicyKeys.HA_PARAMS)) {
             return Rule.MORE_REPLICAS;
@@ -36,7 +36,7 @@ public final class PolicyPrecedence {
         return PolicyKeys.LIMITS.contains(key) ? Rule.LOWER : Rule.OPERATOR_POLICY;
     }
 
-    /** The rule between a queue argument and the merged policies. */
+    /** Returns the rule for a conflict between a queue argument and the merged policies. */
     public static Rule ofArgument(String key) {
         return PolicyKeys.LIMITS.contains(key) || key.equals(PolicyKeys.CONSUMER_TIMEOUT) ? Rule.LOWER : Rule.ARGUMENT;
     }
@@ -51,7 +51,7 @@ public final class PolicyPrecedence {
             }
         });
         if (!operatorPolicy.isEmpty() && "all".equals(merged.get(PolicyKeys.HA_MODE))) {
-            merged.remove(PolicyKeys.HA_PARAMS); // they belong to the mode that has lost
+            merged.remove(PolicyKeys.HA_PARAMS); // the parameters belong to the overridden mode
         }
         return Collections.unmodifiableMap(merged);
     }
@@ -85,12 +85,12 @@ public final class PolicyPrecedence {
         return policyValue instanceof List<?> a && operatorValue instanceof List<?> b && a.size() > b.size();
     }
 
-    /** The value of a key for a queue; null if neither its arguments nor its merged policies have one. */
+    /** Returns a queue's effective value for a key, or null if neither its arguments nor its policies define it. */
     public static @Nullable Object value(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         return isArgumentUsed(key, arguments, policy) ? arguments.get(ARGUMENT_PREFIX + key) : policy.get(key);
     }
 
-    /** Whether {@link #value} comes from the queue argument. One of the wrong type does not override a policy. */
+    /** Returns whether {@link #value} comes from the argument. One of the wrong type never overrides a policy. */
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = arguments.get(ARGUMENT_PREFIX + key);
         Object policyValue = policy.get(key);

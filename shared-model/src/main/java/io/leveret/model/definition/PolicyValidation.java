@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates policies for the management UI, the HTTP API, the command line and imports. The error messages are those of
- * RabbitMQ, which writes values as Erlang terms ({@code <<"x">>} for a text).
+ * RabbitMQ, which writes values as Erlang terms ({@code <<"x">>} for a string).
  *
  * <p>The keys are checked in groups: first the general keys in alphabetical order, then the mirroring keys, then those
  * of federation. The message names the first error. Unknown keys are only reported when all known keys are valid.
  */
 public final class PolicyValidation {
-    /** A longer pattern is refused, because it is a mistake or an attack. */
+    /** Maximum pattern length. A longer pattern is either a mistake or an attack. */
     private static final int MAX_PATTERN_LENGTH = 4096;
 
     private static final String PATTERN_ERROR_PREFIX = "pattern should be regular expression but is invalid: ";
@@ -30,29 +30,29 @@ public final class PolicyValidation {
 
     private PolicyValidation() {}
 
-    /** The first error of a policy, or nothing when it is valid. */
+    /** Returns the first error in a policy, or empty if it is valid. */
     public static Optional<String> check(PolicyDefinition policy) {
         return checkPolicyPattern(policy.pattern()).or(() -> checkDefinition(policy.definition()));
     }
 
-    /** The first error of an operator policy, or nothing when it is valid. */
+    /** Returns the first error in an operator policy, or empty if it is valid. */
     public static Optional<String> checkOperator(PolicyDefinition policy) {
         return checkPolicyPattern(policy.pattern()).or(() -> checkOperatorDefinition(policy.definition()));
     }
 
-    /** The text of an error in the HTTP API and on the command line. */
+    /** Formats a validation error for the HTTP API and the command line. */
     public static String refusal(String error) {
         return "Validation failed\n\n" + error + "\n";
     }
 
-    /** The error of a value of apply-to, or nothing. */
+    /** Returns the error in an apply-to value, or empty if it is valid. */
     public static Optional<String> checkApplyTo(String text) {
         return ApplyTo.of(text).isPresent()
                 ? Optional.empty()
                 : Optional.of("apply-to '" + text + "' unrecognised; should be 'queues', 'exchanges' or 'all'");
     }
 
-    /** The error of a pattern, or nothing. */
+    /** Returns the error in a pattern, or empty if it is valid. */
     public static Optional<String> checkPattern(String pattern) {
         if (pattern.length() > MAX_PATTERN_LENGTH) {
             return Optional.of(PATTERN_ERROR_PREFIX + "longer than " + MAX_PATTERN_LENGTH + " characters");
@@ -60,7 +60,7 @@ public final class PolicyValidation {
         return BoundedPattern.validate(pattern).map(PolicyValidation::formatPatternError);
     }
 
-    /** The error of a new policy's pattern, or nothing. It decides about failovers, so all nodes must match it alike. */
+    /** Returns the error in a new policy's pattern, if any. All nodes must agree on it, as it affects failover. */
     public static Optional<String> checkPolicyPattern(String pattern) {
         return checkPattern(pattern)
                 .or(() -> BoundedPattern.validateDepth(pattern).map(PolicyValidation::formatPatternError));
@@ -76,7 +76,7 @@ public final class PolicyValidation {
                 + indexPart;
     }
 
-    /** The first error of a policy's definition, or nothing. */
+    /** Returns the first error in a policy's definition, or empty if it is valid. */
     public static Optional<String> checkDefinition(Map<String, Object> definition) {
         if (definition.isEmpty()) {
             return Optional.of("no policy provided");
@@ -88,7 +88,7 @@ public final class PolicyValidation {
                 .or(() -> checkNoUnknownKeys(remaining));
     }
 
-    /** The first error of an operator policy's definition, or nothing. */
+    /** Returns the first error in an operator policy's definition, or empty if it is valid. */
     public static Optional<String> checkOperatorDefinition(Map<String, Object> definition) {
         if (definition.isEmpty()) {
             return Optional.of("no policy provided");
@@ -109,7 +109,7 @@ public final class PolicyValidation {
         return Optional.of("[" + String.join(",", pairs) + "] are not recognised policy settings");
     }
 
-    /** Checks the keys of one group in alphabetical order, and removes them from the rest. */
+    /** Checks the keys of one group in alphabetical order, and removes them from {@code remaining}. */
     private static Optional<String> checkGroup(Map<String, Object> remaining, Map<String, Check> group) {
         Optional<String> error = Optional.empty();
         for (Map.Entry<String, Object> entry : remaining.entrySet()) {
@@ -313,7 +313,7 @@ public final class PolicyValidation {
         return String.class::isInstance;
     }
 
-    /** Whether the value can be the name of an exchange or a routing key. */
+    /** Returns a predicate that accepts valid exchange names and routing keys. */
     private static Predicate<Object> isName() {
         return value -> value instanceof String text && ShortString.fits(text);
     }
@@ -327,7 +327,7 @@ public final class PolicyValidation {
                 && ((Number) value).longValue() >= min;
     }
 
-    /** The rule for one key. */
+    /** Validates the value of one key. */
     @FunctionalInterface
     private interface Check {
         Optional<String> validate(@Nullable Object value);

@@ -3,13 +3,13 @@ package io.leveret.model.definition;
 import io.leveret.model.QueueName;
 
 /**
- * Who a queue belongs to. Internal queues are the broker's own. They have reserved names, which neither a declaration nor
- * an import can give to an ordinary queue, so every release tells the kind of a stored queue in the same way.
+ * Distinguishes ordinary queues from the broker's internal ones. Internal queues have reserved names that no
+ * declaration or import can use, so every release derives the same kind for a stored queue.
  */
 public enum QueueKind {
     /** A queue that a client has declared. */
     ORDINARY,
-    /** Gets a copy of the publishes in its vhost, for a passive cluster of release 0.3.0. Only an administrator can use it. */
+    /** Receives a copy of the vhost's publishes for a release 0.3.0 passive cluster. Restricted to administrators. */
     STANDBY,
     /** Holds the messages of a delayed-message exchange until they are due. No user can use it. */
     DELAY;
@@ -17,7 +17,7 @@ public enum QueueKind {
     /** The name of a vhost's {@link #STANDBY} queue. */
     public static final String STANDBY_NAME = "amq.standby";
 
-    /** The name of a {@link #DELAY} queue is this, followed by the name of its exchange. */
+    /** Prefix of a {@link #DELAY} queue's name. The name of its exchange follows. */
     public static final String DELAY_PREFIX = "amq.delayed.";
 
     public static QueueKind of(String queue) {

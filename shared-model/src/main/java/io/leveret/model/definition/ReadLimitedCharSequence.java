@@ -1,11 +1,11 @@
 package io.leveret.model.definition;
 
-/** A text that counts how often its characters are read, and ends a search that reads too many. One search. */
+/** A character sequence that aborts a regex search after too many reads. Valid for a single search. */
 final class ReadLimitedCharSequence implements CharSequence {
     private final String text;
     private int readsLeft;
 
-    /** @param maxReads how often {@link #charAt} may be called */
+    /** @param maxReads the maximum number of calls to {@link #charAt} */
     ReadLimitedCharSequence(String text, int maxReads) {
         this.text = text;
         this.readsLeft = maxReads;
@@ -24,7 +24,7 @@ final class ReadLimitedCharSequence implements CharSequence {
         return text.length();
     }
 
-    /** What a search has found. Reading that is not counted. */
+    /** Used to extract a match, so it does not count towards the limit. */
     @Override
     public CharSequence subSequence(int start, int end) {
         return text.substring(start, end);
@@ -35,7 +35,7 @@ final class ReadLimitedCharSequence implements CharSequence {
         return text;
     }
 
-    /** The search has reached its bound. */
+    /** Thrown when a search exceeds the read limit. */
     static final class TooManyReadsException extends RuntimeException {
         TooManyReadsException() {
             super("too many characters read", null, false, false);

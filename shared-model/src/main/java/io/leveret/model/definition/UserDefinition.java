@@ -8,10 +8,10 @@ import java.util.List;
  * cannot log in with a password.
  */
 public record UserDefinition(UserName name, String passwordHash, String hashingAlgorithm, List<String> tags) {
-    /** The tag that allows all management. */
+    /** The tag that grants full management access. */
     public static final String ADMINISTRATOR = "administrator";
 
-    /** The tag that shows the figures of all vhosts. */
+    /** The tag that grants access to the statistics of all vhosts. */
     public static final String MONITORING = "monitoring";
 
     @Override

@@ -1,4 +1,4 @@
-/** The objects that users declare, and the rules that make them valid. */
+/** The objects that users declare, and their validation rules. */
 @NullMarked
 package io.leveret.model.definition;
 

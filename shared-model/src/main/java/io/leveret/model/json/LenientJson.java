@@ -14,35 +14,32 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON as people write it: request bodies, definitions files, arguments of commands. The parser reads every valid
- * JSON text as the standard says, and accepts what RabbitMQ accepts beyond it:
+ * A lenient parser for hand-written JSON in request bodies, definitions files and command arguments. It parses all
+ * standard JSON, and accepts the same extensions as RabbitMQ:
  *
  * <ul>
- *   <li>An unknown escape keeps its backslash: {@code "^ha\."} is the five characters {@code ^ha\.}.
- *   <li>Strings may have single quotes, and tabs and line breaks in them.
- *   <li>A comma may follow the last member of an object or a list.
- *   <li>Comments have the forms of Java. A byte order mark may come first.
- *   <li>When an object has the same name twice, the last value counts.
+ * <li>An unknown escape keeps its backslash: {@code "^ha\."} is the five characters {@code ^ha\.}.
+ * <li>Strings may be single-quoted, and may contain tabs and line breaks.
+ * <li>Objects and lists may have a trailing comma.
+ * <li>Java-style comments and a leading byte order mark are allowed.
+ * <li>If an object has duplicate keys, the last value wins.
  * </ul>
  *
- * <p>Values are {@code Map<String, Object>} in the order of the text, {@code List<Object>}, {@code String}, {@code
- * Boolean}, null, and the smallest of {@code Integer}, {@code Long} and {@code BigInteger} that holds a whole number;
- * other numbers are {@code Double}. Equal names share one string, which saves memory in large definitions files.
+ * <p>Values are {@code Map<String, Object>} in input order, {@code List<Object>}, {@code String}, {@code Boolean},
+ * null, and the smallest of {@code Integer}, {@code Long} and {@code BigInteger} that holds a whole number; other
+ * numbers are {@code Double}. Keys are interned, which saves memory in large definitions files.
  *
- * <p>Jackson's lenient mode is no alternative: it drops the backslash of an unknown escape, which silently changes a
+ * <p>Jackson's lenient mode is not usable here: it drops the backslash of an unknown escape, which silently changes a
  * pattern.
  */
 public final class LenientJson {
-    /**
-     * How many objects and lists may be inside each other. The arguments of a queue are the fourth level of a definitions
-     * file, and AMQP allows 64 further ones in them.
-     */
+    /** Maximum nesting depth. Queue arguments are at level 4 of a definitions file, and AMQP allows 64 more levels. */
     public static final int DEPTH_MAX = 68;
 
-    /** In characters. The time to read a number grows with the square of its length. */
+    /** Maximum number of characters in a number, because parsing time is quadratic in the length. */
     private static final int MAX_NUMBER_LENGTH = 1000;
 
-    /** How many characters of an unexpected word an error message quotes. */
+    /** Maximum number of characters of an unexpected token that an error message quotes. */
     private static final int MAX_QUOTED_LENGTH = 40;
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -63,22 +60,23 @@ public final class LenientJson {
         this.position = contentStart();
     }
 
-    /** The value of a text in UTF-8. */
+    /** Parses UTF-8 encoded JSON. */
     public static @Nullable Object read(byte[] utf8) throws NotJsonException {
         return read(utf8, Integer.MAX_VALUE, null);
     }
 
     /**
-     * The value of a text in UTF-8, in bounded memory. A value can take 30 times as much memory as its text.
+     * Parses UTF-8 encoded JSON with bounded memory. A parsed value can be 30 times as large as its text.
      *
-     * @param maxValues how many values the result may have, with all inner ones
-     * @param compactor replaces each element of the lists in the outermost object by a smaller form, which counts as one value
+     * @param maxValues the maximum number of values in the result, including nested ones
+     * @param compactor converts each element of the top-level object's lists to a compact form, which counts as one
+     *     value
      */
     public static @Nullable Object read(byte[] utf8, int maxValues, @Nullable UnaryOperator<Object> compactor)
             throws NotJsonException {
         String text = new String(utf8, StandardCharsets.UTF_8);
         LenientJson json = new LenientJson(text, maxValues, compactor);
-        // Invalid bytes became replacement characters, but the text may also contain such characters itself.
+        // Invalid bytes were decoded as replacement characters, but valid input may contain those too.
         if (text.indexOf(REPLACEMENT) >= 0) {
             CharBuffer decoded = CharBuffer.allocate(text.length());
             if (StandardCharsets.UTF_8
@@ -91,7 +89,7 @@ public final class LenientJson {
         return json.parseDocument();
     }
 
-    /** The value of a text. */
+    /** Parses a JSON string. */
     public static @Nullable Object read(String text) throws NotJsonException {
         return new LenientJson(text, Integer.MAX_VALUE, null).parseDocument();
     }
@@ -104,7 +102,7 @@ public final class LenientJson {
         return value;
     }
 
-    /** @param depth how many objects and lists are open */
+    /** Parses one value. {@code depth} is the number of enclosing objects and lists. */
     private @Nullable Object parseValue(int depth) throws NotJsonException {
         int next = skipWhitespaceAndPeek();
         if ((next == '{' || next == '[') && depth == DEPTH_MAX) {
@@ -185,7 +183,7 @@ public final class LenientJson {
         return unescaped.toString();
     }
 
-    /** The characters of a string up to the next backslash or the closing quote. */
+    /** Reads a string's characters up to the next backslash or the closing quote. */
     private String readUnescaped(int start) throws NotJsonException {
         char quote = text.charAt(start);
         int runStart = position;
@@ -198,10 +196,7 @@ public final class LenientJson {
         return text.substring(runStart, position);
     }
 
-    /**
-     * Reads the characters after a backslash. After an unknown escape it consumes none of them: they are ordinary
-     * characters.
-     */
+    /** Decodes the escape after a backslash. An unknown escape is not consumed, so it is kept as literal text. */
     private void unescape(StringBuilder out) {
         int escaped = peek();
         switch (escaped) {
@@ -223,7 +218,7 @@ public final class LenientJson {
         position++;
     }
 
-    /** Replaces half of a surrogate pair, as RabbitMQ does, because UTF-8 cannot encode it. */
+    /** Decodes a Unicode escape. As in RabbitMQ, a lone surrogate is replaced, because UTF-8 cannot encode it. */
     private void unescapeUnicode(StringBuilder out) {
         char unit = (char) codeUnitAt(position);
         position += 5;
@@ -240,7 +235,7 @@ public final class LenientJson {
         }
     }
 
-    /** The value of an escape like {@code u0041} at this index, or -1 if there is none. */
+    /** Returns the value of an escape such as {@code u0041} at the index, or -1 if there is none. */
     private int codeUnitAt(int index) {
         if (index + 5 > text.length() || text.charAt(index) != 'u') {
             return -1;
@@ -329,12 +324,12 @@ public final class LenientJson {
         }
     }
 
-    /** The character here, or {@link #END}. */
+    /** Returns the current character without consuming it, or {@link #END}. */
     private int peek() {
         return position < text.length() ? text.charAt(position) : END;
     }
 
-    /** Skips white space and comments; the character after them, or {@link #END}. */
+    /** Skips whitespace and comments, and returns the next character or {@link #END}. */
     private int skipWhitespaceAndPeek() throws NotJsonException {
         while (true) {
             int next = peek();

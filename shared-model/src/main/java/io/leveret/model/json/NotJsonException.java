@@ -1,8 +1,6 @@
 package io.leveret.model.json;
 
-/**
- * A text is not valid JSON. The message has the line and the column, both counted from 1, and the error.
- */
+/** Thrown when the input is not valid JSON. The message includes the 1-based line and column of the error. */
 public final class NotJsonException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,4 +1,4 @@
-/** The parser for JSON that people write. */
+/** A lenient parser for hand-written JSON. */
 @NullMarked
 package io.leveret.model.json;
 

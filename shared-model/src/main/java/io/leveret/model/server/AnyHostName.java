@@ -9,15 +9,15 @@ import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.buf.MessageBytes;
 
 /**
- * Tomcat's HTTP/1.1 for every name that a resolver may know. Tomcat alone answers 400 to a {@code Host} with an underscore,
- * as the names of containers often have.
+ * A Tomcat HTTP/1.1 protocol handler that accepts any resolvable host name. By default, Tomcat responds with 400 to a
+ * {@code Host} header with an underscore, which container names often contain.
  */
 public class AnyHostName extends Http11NioProtocol {
     private static final Pattern HOST = Pattern.compile("([\\w.-]++)(:[0-9]++)?");
 
     /**
-     * Java ends a TLS handshake whose server name (SNI) has an underscore. No server of Leveret chooses its certificate by that
-     * name, so they do not read it. Call this before the first use of TLS.
+     * Disables SNI processing, because Java aborts a TLS handshake if the server name contains an underscore. No
+     * Leveret server selects its certificate by SNI. Must be called before TLS is first used.
      */
     public static void acceptInTls() {
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
@@ -33,7 +33,7 @@ public class AnyHostName extends Http11NioProtocol {
                     super.parseHost(header);
                     return;
                 }
-                // Tomcat still checks the port.
+                // Substitute a valid host name, so that Tomcat still validates the port.
                 byte[] substituteBytes =
                         ("host" + matcher.group().substring(matcher.end(1))).getBytes(StandardCharsets.US_ASCII);
                 MessageBytes substitute = MessageBytes.newInstance();
@@ -44,7 +44,7 @@ public class AnyHostName extends Http11NioProtocol {
         };
     }
 
-    /** Leaves the header as bytes, which Tomcat expects. */
+    /** Returns the header's text without converting the header, which Tomcat expects to remain bytes. */
     private static String text(MessageBytes header) {
         return header.getByteChunk().toString();
     }

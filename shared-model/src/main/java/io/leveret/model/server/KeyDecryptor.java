@@ -15,14 +15,14 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 
-/** Holds all use of Bouncy Castle, so that a process without an encrypted key never loads it. Any thread. */
+/** Decrypts private keys. Isolates Bouncy Castle, so that it is loaded only for an encrypted key. Thread-safe. */
 final class KeyDecryptor {
-    /** It is not installed, so TLS stays Java's own. */
+    /** Not registered globally, so that TLS keeps using the JDK's providers. */
     private static final Provider PROVIDER = new BouncyCastleProvider();
 
     private KeyDecryptor() {}
 
-    /** The key as unencrypted PKCS #8 in PEM; empty if the password is wrong or the key is damaged. */
+    /** Returns the key as unencrypted PKCS #8 PEM, or empty if the password is wrong or the key is corrupt. */
     static Optional<String> decrypt(String pem, String password) {
         try (PEMParser parser = new PEMParser(new StringReader(pem))) {
             byte[] key = decrypt(parser.readObject(), password.toCharArray()).getEncoded();

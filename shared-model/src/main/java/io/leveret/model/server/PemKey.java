@@ -15,8 +15,8 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.ResourceLoader;
 
 /**
- * A PEM file with a private key, which may be encrypted in any way that OpenSSL offers. As a resolver of a Spring context, it
- * lets SSL bundles read the decrypted key and still watch its file. Any thread.
+ * A PEM file with a private key, which may be encrypted with any scheme that OpenSSL supports. As a Spring protocol
+ * resolver, it lets SSL bundles read the decrypted key and still watch its file. Thread-safe.
  *
  * @param location a path or a URI
  * @param password null when there is none
@@ -26,7 +26,7 @@ public record PemKey(String location, @Nullable String password) implements Prot
             "(?s)-----BEGIN (ENCRYPTED PRIVATE KEY-----|\\w+ PRIVATE KEY-----\\s+Proc-Type).*?-----END [\\w ]+-----");
 
     /**
-     * The text of the file, with the key decrypted.
+     * Returns the contents of the file, with the key decrypted.
      *
      * @throws IllegalStateException when the password is missing or wrong
      */
@@ -77,7 +77,7 @@ public record PemKey(String location, @Nullable String password) implements Prot
         };
     }
 
-    /** Leaves the password out. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return location;

@@ -1,4 +1,4 @@
-/** What the servers of a node and of the admin share. The CLI lacks the libraries of this package. */
+/** Code shared by the servers of the node and the admin. Its dependencies are not available to the CLI. */
 @NullMarked
 package io.leveret.model.server;
 

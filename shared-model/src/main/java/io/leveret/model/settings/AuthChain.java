@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects {@code auth_backends} and {@code auth_cache.cached_backend}, each for its variable. */
+/** Translates {@code auth_backends} and {@code auth_cache.cached_backend} into their Leveret variables. */
 final class AuthChain {
     static final String CHAIN_VARIABLE = "LEVERET_AUTH_BACKENDS";
     static final String CACHED_BACKEND_VARIABLE = "LEVERET_AUTH_CACHE_BACKEND";
@@ -19,7 +19,7 @@ final class AuthChain {
     private final SortedMap<Integer, Entry> chain = new TreeMap<>();
     private final Entry cached = new Entry();
 
-    /** As in RabbitMQ, a backend that has only one of the roles gets both. */
+    /** One entry of the chain. As in RabbitMQ, a backend configured for only one role is used for both. */
     private static final class Entry {
         private @Nullable String authn;
         private @Nullable String authz;

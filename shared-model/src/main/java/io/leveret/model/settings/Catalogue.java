@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A table of settings with their effects, from the resources. */
+/** A table of RabbitMQ settings and their effects in Leveret, loaded from a resource. */
 final class Catalogue {
     private static final int MAX_COLUMNS = 4;
 
     private final Map<String, SettingRule> rules = new LinkedHashMap<>();
 
-    /** The keys of {@code rabbitmq.conf}. */
+    /** Loads the catalogue of {@code rabbitmq.conf} keys. */
     static Catalogue ofKeys() {
         return new Catalogue("catalogue.txt", true);
     }
 
-    /** The environment variables. */
+    /** Loads the catalogue of environment variables. */
     static Catalogue ofVariables() {
         return new Catalogue("variables.txt", false);
     }
@@ -53,7 +53,7 @@ final class Catalogue {
         }
     }
 
-    /** The rule for a setting: the one for its value, for its key, or for the longest beginning of its key. */
+    /** Returns the rule that matches the key and value, else the key, else its longest prefix; null if none does. */
     @Nullable
     SettingRule find(String key, String value) {
         SettingRule rule = findExact(key, value);
@@ -62,7 +62,7 @@ final class Catalogue {
             end = key.lastIndexOf('.', end - 1);
             rule = end < 0 ? null : findExact(key.substring(0, end) + ".*", value);
         }
-        // Some keys have an underscore before the part that varies.
+        // Some keys separate the variable part with an underscore.
         return rule == null && key.contains("_") ? rules.get(key.substring(0, key.lastIndexOf('_')) + "_*") : rule;
     }
 
@@ -71,7 +71,7 @@ final class Catalogue {
         return valueRule == null ? rules.get(key) : valueRule;
     }
 
-    /** Whether any known key begins with the same word as this one. */
+    /** Returns whether any known key has the same first segment as the given key. */
     boolean hasSection(String key) {
         String section = key.replaceFirst("\\..*", "");
         return find(key, "") != null
@@ -82,7 +82,7 @@ final class Catalogue {
         return Map.copyOf(rules);
     }
 
-    /** The known key that is most like an unknown one; null when none is. */
+    /** Returns the known key most similar to an unknown one, or null if none is close. */
     @Nullable
     String findSimilar(String key) {
         String best = null;

@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads {@code rabbitmq.config} and {@code advanced.config}: a list with the settings of each application of RabbitMQ, as
- * terms of Erlang. The settings get the keys that they have in {@code rabbitmq.conf}.
+ * Parses {@code rabbitmq.config} and {@code advanced.config}, which list the settings of each RabbitMQ application as
+ * Erlang terms. The settings are stored under their {@code rabbitmq.conf} keys.
  */
 final class ClassicFormat {
-    /** Applications whose settings have no prefix, or another one, in {@code rabbitmq.conf}. */
+    /** Key prefixes in {@code rabbitmq.conf} for applications whose prefix is not derived from their name. */
     private static final Map<String, String> PREFIXES = Map.ofEntries(
             Map.entry("rabbit", ""),
             Map.entry("kernel", "kernel."),
@@ -47,7 +47,7 @@ final class ClassicFormat {
             Map.entry("management.tcp_config", "management.tcp"),
             Map.entry("management.ssl_config", "management.ssl"));
 
-    /** The keys of values that have a name in {@code rabbitmq.conf} only. */
+    /** Maps keys of values that are unnamed in the classic format to their full {@code rabbitmq.conf} keys. */
     private static final Map<String, String> FULL_KEYS = Map.of(
             "vm_memory_high_watermark", "vm_memory_high_watermark.relative",
             "disk_free_limit", "disk_free_limit.absolute",
@@ -58,7 +58,7 @@ final class ClassicFormat {
             "default_permissions.2", "default_permissions.write",
             "default_permissions.3", "default_permissions.read");
 
-    /** The value of these keys is the source of their term, which is parsed later. */
+    /** Keys whose value is kept as Erlang source and parsed later. */
     private static final Set<String> RAW_TERM_KEYS = Set.of(
             "auth_backends",
             "auth_cache.cached_backend",
@@ -81,7 +81,7 @@ final class ClassicFormat {
         this.target = target;
     }
 
-    /** @param file its name, for the places */
+    /** Adds the settings in {@code term} to {@code target}. The file name is used in error messages. */
     static void read(String file, ErlangTerm term, SettingMap target, List<String> errors) {
         ClassicFormat format = new ClassicFormat(file, target);
         if (!(term instanceof Sequence applications)) {
@@ -122,7 +122,7 @@ final class ClassicFormat {
     }
 
     private void clear(String key) {
-        // In RabbitMQ this is a setting of its own, ssl_hostname_verification.
+        // Keep this key, because in RabbitMQ it is the separate setting ssl_hostname_verification.
         Setting preserved =
                 key.matches("auth_(ldap|http)\\.ssl_options") ? target.get(key + ".hostname_verification") : null;
         target.clear(key);
@@ -160,13 +160,13 @@ final class ClassicFormat {
         } else if (isPair(tuple)) {
             add(location, key + "." + elements.get(0).word(), elements.get(1));
         } else if (!elements.isEmpty() && elements.get(0) instanceof Sequence first) {
-            addList(location, key, first.elements()); // {[nodes], disc}: the type of the nodes says nothing here
+            addList(location, key, first.elements()); // {[nodes], disc}: the node type is irrelevant in Leveret
         } else {
             put(location, key, formatAddress(elements));
         }
     }
 
-    /** A tuple of numbers is an IP address, also inside another tuple, where a port follows it. */
+    /** Formats a tuple as an address: a tuple of numbers is an IP address, which may be nested with a port. */
     private static String formatAddress(List<ErlangTerm> elements) {
         Stream<String> components = elements.stream().map(ClassicFormat::formatComponent);
         if (!elements.stream().allMatch(Digits.class::isInstance)) {

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Translates the static shovels of {@code advanced.config} into the JSON that a node reads. The node checks the values. */
+/** Translates the static shovels of {@code advanced.config} into JSON for the node, which validates the values. */
 final class ClassicShovels {
-    /** The keys of the two ends have these prefixes in JSON. Versions before 3.7 wrote the plural. */
+    /** JSON key prefixes for a shovel's source and destination. RabbitMQ before 3.7 used the plural forms. */
     private static final Map<String, String> ENDPOINT_PREFIXES =
             Map.of("source", "src-", "sources", "src-", "destination", "dest-", "destinations", "dest-");
 
@@ -64,7 +64,7 @@ final class ClassicShovels {
         });
     }
 
-    /** A method with its fields, or its name alone. */
+    /** Converts a declaration, which is either a method with its fields or just a method name. */
     private static String declaration(ErlangTerm term) {
         Map.Entry<String, ErlangTerm> method = property(term);
         Map<String, String> fields = term.isSimple() ? new LinkedHashMap<>() : values(method.getValue());
@@ -98,7 +98,7 @@ final class ClassicShovels {
         return properties;
     }
 
-    /** A key alone means true. An argument has its type between key and value. */
+    /** Parses a property. A bare key means true, and the type in {key, type, value} is ignored. */
     private static Map.Entry<String, ErlangTerm> property(ErlangTerm term) {
         if (term instanceof Atom) {
             return Map.entry(term.word(), new Atom("true"));

@@ -5,22 +5,24 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads {@code rabbitmq.conf}: a key, an equals sign and a value on each line. */
+/** Parses {@code rabbitmq.conf}, which has one {@code key = value} pair per line. */
 final class ConfFormat {
     private static final Pattern LINE = Pattern.compile("([A-Za-z0-9_.\\\\-]+)\\s*=\\s*(.*)");
     private static final Pattern INCLUDE = Pattern.compile("include\\s+([^=\\s]\\S*)(\\s+#.*)?");
     private static final Pattern QUOTED = Pattern.compile("'([^']*)'\\s*(#.*)?");
 
-    /** Double quotes, and what a web page or a word processor leaves around a value. */
+    /** Matches values wrapped in double quotes, or in the smart quotes or no-break spaces left by copy and paste. */
     private static final Pattern PASTE_ARTEFACTS = Pattern.compile("[\"“„‘].*[\"”“’]|\\h.*|.*\\h");
 
     private ConfFormat() {}
 
     /**
-     * @param file its name, for the places
-     * @param includeHandler reads the file that a setting names, before the next line
-     * @param errors receives what is wrong with the file
-     * @param warnings receives what is allowed, but is probably not what the author wants
+     * Parses a file and adds its settings to {@code target}.
+     *
+     * @param file the file name, for error messages
+     * @param includeHandler called to read an included file before the next line is parsed
+     * @param errors receives the errors
+     * @param warnings receives warnings about input that is valid but probably unintended
      */
     static void read(
             String file,
@@ -65,7 +67,7 @@ final class ConfFormat {
         }
     }
 
-    /** A number sign begins a comment, unless the value is in single quotes. */
+    /** Extracts the value. A {@code #} starts a comment unless the value is single-quoted. */
     private static String parseValue(String location, String rawValue, List<String> warnings) {
         Matcher quoted = QUOTED.matcher(rawValue);
         if (quoted.matches()) {

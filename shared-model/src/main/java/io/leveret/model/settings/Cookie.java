@@ -1,15 +1,12 @@
 package io.leveret.model.settings;
 
-/** Makes the secret of a cluster from the cookie that the nodes of RabbitMQ share. */
+/** Derives the cluster secret from RabbitMQ's Erlang cookie. */
 public final class Cookie {
     private static final String PREFIX = "cookie of the cluster: ";
 
     private Cookie() {}
 
-    /**
-     * The secret. A cookie may be shorter than a secret must be, so it is put behind a fixed text. That makes it no harder
-     * to guess.
-     */
+    /** Returns the secret for a cookie. A fixed prefix pads it to the minimum length, but adds no entropy. */
     public static String secret(String cookie) {
         return PREFIX + cookie.strip();
     }

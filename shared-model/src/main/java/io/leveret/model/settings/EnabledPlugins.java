@@ -11,7 +11,7 @@ public final class EnabledPlugins {
 
     private EnabledPlugins() {}
 
-    /** Where a node with these variables looks for the file; null if it looks nowhere. */
+    /** Returns the path of the file for the given environment, or null if none is configured. */
     public static @Nullable Path file(Map<String, String> environment) {
         String configuredPath = environment.getOrDefault("RABBITMQ_ENABLED_PLUGINS_FILE", "");
         String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
@@ -21,7 +21,7 @@ public final class EnabledPlugins {
     }
 
     /**
-     * The plugins in the file.
+     * Reads the plugin names from the file.
      *
      * @throws InvalidSettingsException when it is unreadable or malformed
      */

@@ -10,9 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads {@code rabbitmq-env.conf}: the variables of RabbitMQ, mostly without their prefix. RabbitMQ lets a shell run this
- * file. Here it may have assignments with quotes, variables and the command {@code hostname}. Anything else is refused, and
- * never taken as text.
+ * Parses {@code rabbitmq-env.conf}, which sets RabbitMQ's environment variables, usually without their prefix. RabbitMQ
+ * runs this file in a shell. Leveret supports only assignments with quotes, variables and the {@code hostname} command.
+ * Anything else is rejected rather than treated as literal text.
  */
 final class EnvFile {
     private static final String PREFIX = "RABBITMQ_";
@@ -21,7 +21,7 @@ final class EnvFile {
     private static final Pattern HOSTNAME = Pattern.compile("(?:\\$\\(|`)hostname( -[sf])?[)`]");
     private static final String EXPANSION = VARIABLE + "|" + HOSTNAME;
 
-    /** The pieces of a value: quoted text, an escaped character, an expansion, or text that means nothing to a shell. */
+    /** Matches one token of a value: a quoted string, an escaped character, an expansion or literal text. */
     private static final Pattern TOKEN =
             Pattern.compile("'[^']*'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\\\.|" + EXPANSION + "|[^\\s'\"\\\\$`;&|<>()~]+");
 
@@ -40,7 +40,7 @@ final class EnvFile {
         shellVariables.putIfAbsent("HOSTNAME", host);
     }
 
-    /** The environment with the variables of the file. The environment wins. */
+    /** Returns the environment merged with the file's variables. The environment takes precedence. */
     static Map<String, String> addTo(Map<String, String> environment, String host, SettingsReport report) {
         String configuredPath = environment.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
         String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
@@ -89,7 +89,7 @@ final class EnvFile {
         }
     }
 
-    /** @return false when the text needs a shell */
+    /** Appends the expansion of {@code text} to {@code value}. Returns false if it uses unsupported shell syntax. */
     private boolean expand(String text, boolean isQuoted, StringBuilder value) {
         Matcher matcher = (isQuoted ? QUOTED_TOKEN : TOKEN).matcher(text);
         int position = 0;

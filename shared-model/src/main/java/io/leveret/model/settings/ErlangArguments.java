@@ -3,13 +3,13 @@ package io.leveret.model.settings;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Reads settings from the command line of Erlang: {@code -rabbit key term key term}, and {@code -setcookie word}. */
+/** Parses settings from Erlang VM arguments: {@code -rabbit key term key term} and {@code -setcookie word}. */
 final class ErlangArguments {
     private static final Pattern BEFORE_FLAG = Pattern.compile("\\s+(?=[-+][A-Za-z])");
 
     private ErlangArguments() {}
 
-    /** @param argumentsVariable a variable with such arguments */
+    /** @param argumentsVariable the environment variable that holds the arguments */
     static void read(
             Setting argumentsVariable, SettingMap target, Map<String, String> variables, SettingsReport report) {
         for (String group : BEFORE_FLAG.split(argumentsVariable.value().strip(), -1)) {

@@ -3,9 +3,9 @@ package io.leveret.model.settings;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A term of Erlang, as far as configuration files have them. */
+/** An Erlang term, limited to the types that occur in configuration files. */
 public sealed interface ErlangTerm {
-    /** A word, such as {@code true} or {@code 'rabbit@node1'}. */
+    /** An atom, such as {@code true} or {@code 'rabbit@node1'}. */
     record Atom(String name) implements ErlangTerm {}
 
     /** A string or a binary. */
@@ -15,19 +15,19 @@ public sealed interface ErlangTerm {
         }
     }
 
-    /** A number as it was written. */
+    /** A number, kept in its source form. */
     record Digits(String written) implements ErlangTerm {}
 
-    /** A tuple. @param line of its first character */
+    /** A tuple. {@code line} is the line on which it starts. */
     record Tuple(List<ErlangTerm> elements, int line) implements ErlangTerm {}
 
-    /** A list. A map is read as the list of its pairs. */
+    /** A list. A map is parsed as a list of its key-value pairs. */
     record Sequence(List<ErlangTerm> elements) implements ErlangTerm {}
 
     /**
-     * Reads what {@link #source} writes.
+     * Parses a term in the format of {@link #source}.
      *
-     * @throws IllegalArgumentException when the text is not one term
+     * @throws IllegalArgumentException if the text is not exactly one term
      */
     static ErlangTerm parse(String source) {
         try {
@@ -37,7 +37,7 @@ public sealed interface ErlangTerm {
         }
     }
 
-    /** The term in Erlang's syntax, on one line and without a full stop. */
+    /** Formats the term in Erlang syntax, on one line and without a trailing full stop. */
     default String source() {
         if (this instanceof Tuple tuple) {
             return source("{", tuple.elements(), "}");
@@ -57,7 +57,7 @@ public sealed interface ErlangTerm {
         return quote + word().replace("\\", "\\\\").replace(quote, "\\" + quote).replace("\n", "\\n") + quote;
     }
 
-    /** The text of a term without parts; for others an empty text. */
+    /** Returns the text of an atom, string or number, or an empty string for a tuple or list. */
     default String word() {
         if (this instanceof Atom atom) {
             return atom.name();
@@ -68,7 +68,7 @@ public sealed interface ErlangTerm {
         return this instanceof Digits digits ? digits.written() : "";
     }
 
-    /** Whether this is a word, a text or a number. */
+    /** Returns whether this is an atom, a string or a number. */
     default boolean isSimple() {
         return !(this instanceof Tuple) && !(this instanceof Sequence);
     }

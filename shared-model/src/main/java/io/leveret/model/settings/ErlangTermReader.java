@@ -3,7 +3,7 @@ package io.leveret.model.settings;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Parses one term of Erlang that ends with a full stop, as {@code rabbitmq.config} has it. */
+/** Parses a single Erlang term terminated by a full stop, as in {@code rabbitmq.config}. */
 final class ErlangTermReader {
     private static final int MAX_DEPTH = 50;
     private static final String DELIMITERS = "[]{}(),<>\"'%=";
@@ -16,7 +16,7 @@ final class ErlangTermReader {
         this.text = text;
     }
 
-    /** The text is not a term. */
+    /** Thrown when the input is not a valid term. */
     static final class TermSyntaxException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -126,7 +126,7 @@ final class ErlangTermReader {
         return new ErlangTerm.Sequence(List.copyOf(pairs));
     }
 
-    /** Adjacent strings are one. */
+    /** Parses a string. Adjacent string literals are concatenated. */
     private String parseString() throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
         while (peek() == '"') {
@@ -172,7 +172,7 @@ final class ErlangTermReader {
                 : new ErlangTerm.Atom(token);
     }
 
-    /** A full stop ends a word, unless a digit follows it, as in a number. */
+    /** Returns whether the character ends a token. A full stop does, unless a digit follows as in a number. */
     private boolean isTokenEnd(char character) {
         boolean isInNumber =
                 character == '.' && position + 1 < text.length() && Character.isDigit(text.charAt(position + 1));
@@ -205,7 +205,7 @@ final class ErlangTermReader {
         return character;
     }
 
-    /** Skips white space and comments, which begin with a percent sign. */
+    /** Skips whitespace and {@code %} comments. */
     private void skipWhitespace() {
         boolean isComment = false;
         while (position < text.length()) {

@@ -2,7 +2,7 @@ package io.leveret.model.settings;
 
 import java.util.List;
 
-/** Settings that keep a process from starting. The message has each fault with its place, one after the other. */
+/** Thrown when invalid settings prevent startup. The message lists every error with its location. */
 public final class InvalidSettingsException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

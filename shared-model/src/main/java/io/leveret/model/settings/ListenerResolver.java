@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which ports open, on which addresses, and whom they ask for a certificate. These follow from several settings
- * together, and from defaults of RabbitMQ 3.13.7 that Leveret's own variables do not have.
+ * Determines which ports open, on which addresses, and which require client certificates. This depends on combinations
+ * of settings, and on RabbitMQ 3.13.7 defaults that differ from those of Leveret's own variables.
  */
 final class ListenerResolver {
     private static final String VERIFY_PEER = "LEVERET_TLS_VERIFY_PEER";
@@ -28,7 +28,7 @@ final class ListenerResolver {
     private final Map<String, String> variables;
     private final SettingsReport report;
 
-    /** @param environment its variables of Leveret will win over {@code variables} */
+    /** @param environment the process environment, whose Leveret variables override {@code variables} */
     ListenerResolver(
             Map<String, String> environment,
             SettingMap settings,
@@ -40,7 +40,10 @@ final class ListenerResolver {
         this.report = report;
     }
 
-    /** Before the translation. RabbitMQ's three management listeners feed one port, so the keys of that port must win. */
+    /**
+     * Gives precedence to the keys of the management listener that is served, since RabbitMQ's three listeners map to
+     * one admin port. Call before translation.
+     */
     void preferServedAdminPort() {
         Setting servedPort = settings.get(HTTPS_PORT);
         for (Setting setting : settings.all()) {
@@ -56,7 +59,7 @@ final class ListenerResolver {
         }
     }
 
-    /** Before the translation. Web STOMP shares some keys of STOMP. */
+    /** Removes the keys of disabled plugins. Web STOMP also uses some STOMP keys. Call before translation. */
     void dropKeysOfDisabledPlugins() {
         if (!isEnabled(Plugins.WEB_STOMP)) {
             dropSection("web_stomp", Plugins.WEB_STOMP);
@@ -79,7 +82,7 @@ final class ListenerResolver {
         settings.clear(section);
     }
 
-    /** After the translation of the single keys. */
+    /** Resolves the listeners. Call after the individual keys have been translated. */
     void resolve() {
         if (hasValue("listeners.tcp", NONE)) {
             variables.put("LEVERET_AMQP_PORT", NONE);
@@ -103,11 +106,11 @@ final class ListenerResolver {
         }
     }
 
-    /** A node opens its port with TLS when it has a certificate. RabbitMQ needs a listener, too. */
+    /** Resolves AMQP over TLS. A certificate is enough in Leveret, but RabbitMQ also requires a listener. */
     private void resolveAmqpTls() {
         boolean isClosed = !variables.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
         if (isClosed && variables.containsKey("LEVERET_TLS_CERTIFICATE")) {
-            variables.put("LEVERET_TLS_PORT", NONE); // the certificate may be for STOMP alone
+            variables.put("LEVERET_TLS_PORT", NONE); // the certificate may be meant only for STOMP
         }
         if (isClosed
                 && !(isEnabled(Plugins.STOMP)
@@ -117,7 +120,7 @@ final class ListenerResolver {
                     .forEach(setting -> report.addIgnored(setting, "no port has TLS without listeners.ssl"));
             variables.keySet().removeIf(each -> each.matches("[A-Z]+_TLS_.*"));
         } else if (!TRUE.equals(variables.get(VERIFY_PEER))) {
-            variables.remove("LEVERET_TLS_CA"); // it checks clients only
+            variables.remove("LEVERET_TLS_CA"); // only used to verify clients
             variables.remove(REQUIRE_PEER_CERT);
         } else if (fromEnvironment(VERIFY_PEER) == null) {
             variables.putIfAbsent(REQUIRE_PEER_CERT, TRUE);
@@ -126,7 +129,7 @@ final class ListenerResolver {
         }
     }
 
-    /** The admin has one port, which speaks HTTPS when it has a certificate. */
+    /** Resolves the admin's single port, which uses HTTPS if a certificate is configured. */
     private void resolveAdminTls() {
         Setting port = settings.get(HTTPS_PORT);
         Setting legacySsl = settings.get("management.listener.ssl");
@@ -147,7 +150,7 @@ final class ListenerResolver {
         }
     }
 
-    /** Each key names the address of one port, but {@code LEVERET_METRICS_BIND} that of both. */
+    /** Resolves the metrics ports. Each RabbitMQ key binds one port, but {@code LEVERET_METRICS_BIND} binds both. */
     private void resolveMetrics() {
         if (hasValue("prometheus.tcp.listener", NONE)) {
             variables.put("LEVERET_METRICS_PORT", NONE);
@@ -163,7 +166,7 @@ final class ListenerResolver {
         }
     }
 
-    /** Somebody who binds one metrics port to an address hardly expects the other one on all addresses. */
+    /** Warns if one metrics port is bound to a specific address while the other is open on all addresses. */
     private void warnIfMetricsPortExposed() {
         if (fromEnvironment(METRICS_BIND) != null || !isWildcard(effectiveValue("LEVERET_BIND", "0.0.0.0"))) {
             return;
@@ -195,7 +198,7 @@ final class ListenerResolver {
         return value == null ? variables.getOrDefault(variable, defaultValue) : value;
     }
 
-    /** The metrics need no login, and in RabbitMQ only their plugin opens the port. */
+    /** Warns if the unauthenticated metrics port is open without its plugin, which RabbitMQ would require. */
     void warnIfMetricsPluginMissing(List<String> plugins, String file) {
         boolean isConfigured = Stream.of("LEVERET_METRICS_PORT", "LEVERET_METRICS_TLS_PORT", METRICS_BIND)
                 .anyMatch(each -> variables.containsKey(each) || fromEnvironment(each) != null);

@@ -12,15 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys of {@code auth_oauth2} whose two forms differ. Signing keys, providers and resource servers become the terms
- * that {@code advanced.config} has for them, so that a node reads and validates one form.
+ * Translates the {@code auth_oauth2} keys that differ between the two file formats. Signing keys, providers and
+ * resource servers are converted to their {@code advanced.config} terms, so that the node handles only one form.
  */
 final class OAuthKeys {
     static final String PREFIX = "auth_oauth2.";
 
     private static final String KEY_CONFIG = PREFIX + "key_config";
     private static final String SIGNING_KEYS = PREFIX + "signing_keys.";
-    /** What {@code key_config} holds, besides the TLS options. */
+    /** The keys under {@code key_config}, other than the TLS options. */
     private static final List<String> KEY_CONFIG_KEYS =
             List.of("signing_keys", "default_key", "jwks_url", "algorithms");
 
@@ -43,7 +43,7 @@ final class OAuthKeys {
         }
     }
 
-    /** The key of {@code rabbitmq.conf} for one below {@code key_config}. Others stay as they are. */
+    /** Maps a key under {@code key_config} to its {@code rabbitmq.conf} key. Other keys are returned unchanged. */
     static String toConfKey(String key) {
         if (!key.startsWith(KEY_CONFIG + ".")) {
             return key;
@@ -52,7 +52,7 @@ final class OAuthKeys {
         return PREFIX + (KEY_CONFIG_KEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
     }
 
-    /** As in RabbitMQ, a {@code key_config} replaces all that {@code rabbitmq.conf} has put into it. */
+    /** As in RabbitMQ, a {@code key_config} term replaces all corresponding settings from {@code rabbitmq.conf}. */
     static void clearFor(String key, SettingMap settings) {
         if (key.equals(KEY_CONFIG)) {
             KEY_CONFIG_KEYS.forEach(each -> settings.clear(PREFIX + each));
@@ -64,7 +64,7 @@ final class OAuthKeys {
         TermNode root = byVariable.computeIfAbsent(variable, key -> new TermNode());
         Matcher matcher = NAMED_ENTRY_KEY.matcher(setting.key());
         if (setting.key().equals(PREFIX + "scope_prefix")) {
-            // A blank variable counts as unset.
+            // Quote an empty value, because a blank variable is treated as unset.
             variables.put(variable, setting.value().isEmpty() ? "''" : setting.value());
             return;
         } else if (setting.key().startsWith(SIGNING_KEYS)) {

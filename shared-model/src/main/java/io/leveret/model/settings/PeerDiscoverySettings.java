@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the members of a cluster as {@code cluster_formation.*} says: from a list, the DNS, or the names of pods. */
+/** Determines the cluster members from {@code cluster_formation.*}: by a static list, DNS or Kubernetes pod names. */
 final class PeerDiscoverySettings {
     static final String DNS_VARIABLE = "LEVERET_DISCOVERY_DNS";
     static final String JOIN_VARIABLE = "LEVERET_JOIN";
@@ -30,7 +30,7 @@ final class PeerDiscoverySettings {
     private final Map<String, Setting> settings = new HashMap<>();
     private final List<String> nodes = new ArrayList<>();
 
-    /** @param host name of this machine, with or without its domain */
+    /** @param host this machine's host name, with or without its domain */
     PeerDiscoverySettings(String host, boolean isLongName, SettingsReport report) {
         this.host = isLongName ? host : host.replaceFirst("\\..*", "");
         this.isLongName = isLongName;
@@ -45,7 +45,7 @@ final class PeerDiscoverySettings {
         }
     }
 
-    /** The name of this node. @param configuredName with or without a host; null: the usual name */
+    /** Returns this node's full name. {@code configuredName} may lack the host part; null selects the default name. */
     String nodeName(@Nullable String configuredName) {
         String name = configuredName == null ? "rabbit" : configuredName;
         return name.contains("@") ? name : name + "@" + localHost();
@@ -62,9 +62,9 @@ final class PeerDiscoverySettings {
     }
 
     /**
-     * The nodes of the cluster, as far as the settings name them.
+     * Returns the cluster members that the settings name explicitly.
      *
-     * @param variables receives the settings with which the node looks for further ones
+     * @param variables receives the variables that the node uses to discover further members
      */
     List<String> members(String localNode, Map<String, String> variables) {
         Setting backend = settings.getOrDefault(BACKEND_KEY, new Setting("", BACKEND_KEY, "classic_config"));
@@ -99,11 +99,11 @@ final class PeerDiscoverySettings {
         }
     }
 
-    /** A node that is not in the list joins those that are. */
+    /** Configures a node that is not in the list to join the listed nodes. */
     private List<String> joinListed(String localNode, Map<String, String> variables) {
         String message = NODES_KEY_PREFIX + "*: this node, " + localNode + ", is not in the list";
         if (nodes.stream().anyMatch(each -> withoutDomain(each).equals(withoutDomain(localNode)))) {
-            // It is meant to be in the list, and would wait for itself.
+            // The node is evidently meant to be one of the listed nodes, and would wait for itself.
             report.errors()
                     .add(message + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
         } else {
@@ -129,8 +129,8 @@ final class PeerDiscoverySettings {
     }
 
     /**
-     * The pods of a StatefulSet are numbered from 0, and their names differ in nothing else. Without their number, pod 0 forms the
-     * cluster and each other pod joins those before it.
+     * Derives the members from the pod name. The pods of a StatefulSet differ only in their ordinal, which starts at 0.
+     * If the cluster size is unknown, pod 0 forms the cluster and every other pod joins the lower-numbered ones.
      */
     private List<String> podMembers(Setting backend, String localNode, Map<String, String> variables) {
         Matcher pod = POD_NAME.matcher(localNode);
@@ -147,7 +147,7 @@ final class PeerDiscoverySettings {
                 .mapToObj(ordinal -> pod.group(1) + ordinal + pod.group(3))
                 .toList();
         if (!size.isEmpty()) {
-            // A pod that was added by scaling has a higher number than the size says.
+            // A pod added by scaling up has an ordinal beyond the configured size.
             return Stream.concat(pods.stream(), Stream.of(localNode)).distinct().toList();
         }
         if (!pods.isEmpty()) {

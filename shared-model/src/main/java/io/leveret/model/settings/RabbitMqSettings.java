@@ -13,20 +13,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings of RabbitMQ that a process finds when it starts, as variables of Leveret. They come from these places, and
- * a later one wins:
+ * The RabbitMQ settings found at startup, translated into Leveret variables. They are read from the following sources,
+ * and later ones take precedence:
  *
  * <ol>
- *   <li>{@code rabbitmq.conf} or {@code rabbitmq.config}
- *   <li>{@code conf.d/*.conf}, by name
- *   <li>{@code advanced.config}
- *   <li>{@code rabbitmq-env.conf}
- *   <li>the environment variables {@code RABBITMQ_*}
- *   <li>the environment variables {@code LEVERET_*}
+ * <li>{@code rabbitmq.conf} or {@code rabbitmq.config}
+ * <li>{@code conf.d/*.conf}, by name
+ * <li>{@code advanced.config}
+ * <li>{@code rabbitmq-env.conf}
+ * <li>the environment variables {@code RABBITMQ_*}
+ * <li>the environment variables {@code LEVERET_*}
  * </ol>
  *
- * @param environment all variables of the process, with those that come from the settings of RabbitMQ
- * @param remarks lines for the log: settings without effect, and functions that Leveret does not have
+ * @param environment all variables of the process, including those translated from RabbitMQ settings
+ * @param remarks log messages about settings that have no effect and unsupported features
  */
 public record RabbitMqSettings(Map<String, String> environment, List<String> remarks) {
     private static final String NODE_NAME_VARIABLE = "LEVERET_NODE_NAME";
@@ -35,20 +35,20 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     private static final int RECOMMENDED_SECRET_LENGTH = 16;
 
     /**
-     * Reads the files and variables. Blocks while it reads.
+     * Reads the configuration files and variables. Performs blocking I/O.
      *
-     * @param host name of this machine, with its domain if that is known
-     * @throws InvalidSettingsException names each setting that is unknown, malformed or refused
+     * @param host this machine's host name, with its domain if known
+     * @throws InvalidSettingsException listing every setting that is unknown, malformed or unsupported
      */
     public static RabbitMqSettings read(Map<String, String> environment, String host) {
         return read(environment, host, variables -> List.of());
     }
 
     /**
-     * Reads the files and variables. A fault that only STOMP has turns STOMP off, with a remark: release 1.0.0 ignored its plugins,
-     * so their settings must not keep an upgraded node from starting.
+     * Reads the configuration files and variables. An error that affects only STOMP disables STOMP with a warning:
+     * release 1.0.0 ignored the STOMP plugins, so their settings must not prevent an upgraded node from starting.
      *
-     * @param stompValidator finds further faults of STOMP in the variables
+     * @param stompValidator returns additional STOMP errors in the variables
      */
     public static RabbitMqSettings read(
             Map<String, String> environment, String host, Function<Map<String, String>, List<String>> stompValidator) {
@@ -82,14 +82,14 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
     }
 
     /**
-     * The variables, without the settings that {@link #read} refuses. The command line uses them, because it must reach a node
-     * that runs while somebody edits its files.
+     * Returns the variables, skipping the settings that {@link #read} rejects. Used by the CLI, which must be able to
+     * reach a running node while its files are being edited.
      */
     public static Map<String, String> readUsable(Map<String, String> environment, String host) {
         return collect(environment, host, new SettingsReport()).environment();
     }
 
-    /** The name of this machine, after which its node is named. It is {@code localhost} if that name has no address. */
+    /** Returns this machine's host name, used for the node name, or {@code localhost} if it does not resolve. */
     public static String hostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
@@ -152,7 +152,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return new RabbitMqSettings(Map.copyOf(variables), report.lines());
     }
 
-    /** The keys of a backend that is not in the chain let nobody in, so a wrong one need not stop the node. */
+    /** Downgrades errors to warnings for backends that are not in the chain, since their keys have no effect. */
     private static void warnAboutUnusedBackends(
             SettingMap settings, Map<String, String> variables, SettingsReport report) {
         String chain = variables
@@ -163,7 +163,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
                 report.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
             }
         }
-        // Single sign-on replaces the password form, so it would lock everybody out.
+        // Single sign-on replaces the password form, so without the oauth2 backend nobody could log in.
         if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")
                 && variables.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
@@ -171,7 +171,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         }
     }
 
-    /** Sets the name of this node, and the members of its cluster, unless Leveret's own variables do. */
+    /** Sets the node name and the cluster members, unless Leveret's own variables already do. */
     private static void resolveIdentity(
             Map<String, String> environment, Map<String, String> variables, PeerDiscoverySettings discovery) {
         if (!environment.getOrDefault(MEMBERS_VARIABLE, "").isBlank()) {

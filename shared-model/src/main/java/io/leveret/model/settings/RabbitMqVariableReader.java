@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the environment variables of RabbitMQ and its images. Most of them win over the files. */
+/** Reads the environment variables of RabbitMQ and its container images. Most of them override the files. */
 final class RabbitMqVariableReader {
     private static final String PREFIX = "RABBITMQ_";
     private static final String FILE_SUFFIX = "_FILE";
@@ -23,7 +23,7 @@ final class RabbitMqVariableReader {
     private final SettingsReport report;
     private final Catalogue catalogue = Catalogue.ofVariables();
 
-    /** @param variables receives the variables of Leveret that have no key in {@code rabbitmq.conf} */
+    /** @param variables receives the Leveret variables that have no key in {@code rabbitmq.conf} */
     RabbitMqVariableReader(
             Map<String, String> environment,
             SettingMap settings,
@@ -35,7 +35,10 @@ final class RabbitMqVariableReader {
         this.report = report;
     }
 
-    /** {@code RABBITMQ_DEFAULT_*} win over the shorter names, which applications use for their own login, too. */
+    /**
+     * Reads all variables. {@code RABBITMQ_DEFAULT_*} overrides the shorter names, which applications also use for
+     * their own login.
+     */
     void read() {
         environment.keySet().stream()
                 .sorted(Comparator.comparing((String name) -> name.startsWith(PREFIX + "DEFAULT_"))
@@ -59,7 +62,7 @@ final class RabbitMqVariableReader {
                             apply(catalogue.all().get(baseName), baseName, content);
                         }
                     }
-                    // Other names are not settings: Docker and Kubernetes make variables for a service called rabbitmq.
+                    // Ignore other names: Docker and Kubernetes define variables for any service called rabbitmq.
                 });
         applyListener();
         applyDefinitions();
@@ -120,12 +123,12 @@ final class RabbitMqVariableReader {
             case "RABBITMQ_PLUGINS", "RABBITMQ_ENABLED_PLUGINS" ->
                 List.of(value.split("[,;\\s]+")).forEach(each -> enablePlugin(name, each));
             default -> {
-                // These are read where they are needed.
+                // The remaining variables are read where they are used.
             }
         }
     }
 
-    /** As in RabbitMQ, these variables only describe the listener of a node whose files name none. */
+    /** Applies the listener variables. As in RabbitMQ, they take effect only if the files define no listener. */
     private void applyListener() {
         String port = firstNonBlank("RABBITMQ_NODE_PORT", "RABBITMQ_NODE_PORT_NUMBER");
         String address = nonBlankValue("RABBITMQ_NODE_IP_ADDRESS");
@@ -157,7 +160,7 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /** The images open the port with TLS, and only that, when they get a certificate. */
+    /** Like the container images, opens only the TLS port if a certificate is given. */
     private void applyTls() {
         if (firstNonBlank("RABBITMQ_SSL_CERTFILE", "RABBITMQ_SSL_CERTFILE_FILE") != null) {
             settings.clear("listeners.tcp");
@@ -168,7 +171,10 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /** Of the images of RabbitMQ 3.13, only Bitnami's reads this variable, and it demands no certificate by default. */
+    /**
+     * Makes client certificates optional for {@code RABBITMQ_SSL_VERIFY}, like Bitnami's image, the only RabbitMQ 3.13
+     * image that reads it.
+     */
     private void applyClientCertificateDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";
         if (firstNonBlank("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {
@@ -176,7 +182,7 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /** The plugins in the file {@code enabled_plugins}. */
+    /** Reads the {@code enabled_plugins} file, enables its optional plugins, and returns all names in it. */
     List<String> readPlugins(Path file) {
         List<String> plugins = EnabledPlugins.read(file, report);
         plugins.forEach(each -> enablePlugin(String.valueOf(file.getFileName()), each));

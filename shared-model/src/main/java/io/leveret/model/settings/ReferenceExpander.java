@@ -19,7 +19,7 @@ final class ReferenceExpander {
         values = new HashMap<>(environment);
     }
 
-    /** @param target receives the settings whose references are all known */
+    /** Expands the settings, and adds those whose references all resolve to {@code target}. */
     static void apply(
             List<Setting> rawSettings, Map<String, String> environment, SettingMap target, SettingsReport report) {
         ReferenceExpander expander = new ReferenceExpander(environment);

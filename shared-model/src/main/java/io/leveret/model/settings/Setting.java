@@ -1,9 +1,9 @@
 package io.leveret.model.settings;
 
 /**
- * A setting as somebody wrote it.
+ * A raw setting as it appears in the configuration.
  *
- * @param location the file with its line, or the environment variable
- * @param key in the words of {@code rabbitmq.conf}, such as {@code listeners.tcp.default}
+ * @param location the file and line, or the environment variable
+ * @param key the key in {@code rabbitmq.conf} notation, such as {@code listeners.tcp.default}
  */
 record Setting(String location, String key, String value) {}

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and reads the files of RabbitMQ's configuration, in the order in which they count: the main file, the folder
- * {@code conf.d} by name, and {@code advanced.config}.
+ * Locates and reads RabbitMQ's configuration files, in increasing order of precedence: the main file, the files in
+ * {@code conf.d} sorted by name, and {@code advanced.config}.
  */
 final class SettingFiles {
-    /** The folder where the files have their usual names; without it only the files count that a variable names. */
+    /** Variable for the directory that holds the default files. If unset, only explicitly named files are read. */
     static final String DIRECTORY_VARIABLE = "LEVERET_CONFIG_DIR";
 
     private static final int MAX_INCLUDE_DEPTH = 8;
@@ -27,7 +27,7 @@ final class SettingFiles {
     private final SettingMap settings;
     private final SettingsReport report;
 
-    /** The lines in the format of {@code rabbitmq.conf}, whose references may point to later files. */
+    /** Settings in {@code rabbitmq.conf} format that await substitution, since they may refer to later files. */
     private final List<Setting> pendingSettings = new ArrayList<>();
 
     private final Set<Path> activeIncludes = new HashSet<>();
@@ -56,7 +56,7 @@ final class SettingFiles {
         expandReferences();
     }
 
-    /** The file that lists the plugins; null when there is none. */
+    /** Returns the {@code enabled_plugins} file, or null if there is none. */
     @Nullable
     Path pluginsFile() {
         Path file = EnabledPlugins.file(environment);
@@ -108,7 +108,7 @@ final class SettingFiles {
         pendingSettings.clear();
     }
 
-    /** The name is relative to the including file, and its last part may have wildcards. */
+    /** Reads included files. The path is relative to the including file, and its last segment may have wildcards. */
     private void include(Path includingFile, Setting line) {
         List<Path> files;
         try {
@@ -134,7 +134,7 @@ final class SettingFiles {
         }
     }
 
-    /** A file with terms of Erlang has the classic format, whatever its name is. */
+    /** Reads a file, detecting the classic format from its content rather than its name. */
     private void readFile(Path file) {
         String text = SettingsText.read(file, report);
         String name = String.valueOf(file.getFileName());

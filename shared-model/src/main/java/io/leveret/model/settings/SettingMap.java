@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Settings in the order in which they were read. Of two settings with one key, the later one wins. */
+/** Holds settings in the order in which they were read. For duplicate keys, the last one wins. */
 final class SettingMap {
     private final Map<String, Setting> byKey = new LinkedHashMap<>();
     private final Set<Setting> fromTerms = new HashSet<>();
@@ -19,7 +19,7 @@ final class SettingMap {
         byKey.put(setting.key(), setting);
     }
 
-    /** As {@link #put}, for a setting that was written as a term of Erlang. */
+    /** Like {@link #put}, for a setting that was written as an Erlang term. */
     void putTerm(Setting setting) {
         put(setting);
         fromTerms.add(setting);
@@ -29,7 +29,7 @@ final class SettingMap {
         return fromTerms.contains(setting);
     }
 
-    /** Forgets a key and all keys below it, because a list replaces a list as a whole. */
+    /** Removes a key and all its subkeys, because a list replaces an earlier list entirely. */
     void clear(String key) {
         byKey.keySet().removeIf(each -> each.equals(key) || each.startsWith(key + "."));
     }
@@ -42,7 +42,7 @@ final class SettingMap {
         return byKey.containsKey(key);
     }
 
-    /** Whether there is this key, or one below it. */
+    /** Returns whether the key or any of its subkeys is present. */
     boolean hasKeyOrSubkey(String key) {
         return byKey.keySet().stream().anyMatch(each -> each.equals(key) || each.startsWith(key + "."));
     }

@@ -1,13 +1,13 @@
 package io.leveret.model.settings;
 
 /**
- * What a setting of RabbitMQ does here, as a line of a table in the resources says.
+ * A catalogue entry that describes the effect of a RabbitMQ setting in Leveret.
  *
- * @param key of the setting; a star at its end stands for any rest
- * @param detail a variable of Leveret, or a reason
+ * @param key the setting's key; a trailing asterisk matches any suffix
+ * @param detail a Leveret variable or an explanation, depending on the effect
  */
 record SettingRule(String key, String type, Effect effect, String detail) {
-    /** The tables describe these. */
+    /** How a setting is handled. The headers of the catalogue resources describe each value. */
     enum Effect {
         SET,
         ADD,

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what somebody should know about their settings, and what keeps the process from starting. */
+/** Collects warnings about the settings, and errors that prevent the process from starting. */
 final class SettingsReport {
     private final List<String> errors = new ArrayList<>();
     private final Map<String, String> keyByError = new HashMap<>();
@@ -17,7 +17,6 @@ final class SettingsReport {
     private final Map<String, List<Setting>> unsupportedByReason = new LinkedHashMap<>();
     private @Nullable Setting clusterTlsSetting;
 
-    /** What is wrong. */
     List<String> errors() {
         return errors;
     }
@@ -32,7 +31,7 @@ final class SettingsReport {
         keyByError.put(error, setting.key());
     }
 
-    /** Warns that no key below this one counts, and turns their faults into warnings. */
+    /** Warns that all keys of a section are ignored, and downgrades their errors to warnings. */
     void ignoreSection(String section, String reason) {
         warnings.add(section + ".*: " + reason);
         List<String> downgraded = errors.stream()
@@ -46,12 +45,12 @@ final class SettingsReport {
         warnings.add(setting.location() + " " + setting.key() + ": " + reason);
     }
 
-    /** The setting asks for TLS between the nodes. */
+    /** Records that a setting requests TLS between the nodes. */
     void recordClusterTlsRequest(Setting setting) {
         clusterTlsSetting = setting;
     }
 
-    /** Traffic that was encrypted must not become plain text unnoticed. */
+    /** Reports an error if inter-node traffic that RabbitMQ encrypted would silently become plain text. */
     void checkClusterTls(Map<String, String> variables) {
         if (clusterTlsSetting != null && !variables.containsKey("LEVERET_TLS_CLUSTER")) {
             addError(
@@ -68,7 +67,7 @@ final class SettingsReport {
         unsupportedByReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(setting);
     }
 
-    /** A line for each warning and for each function that is missing, and one for all settings without effect. */
+    /** Returns one log line per warning and per unsupported feature, and one for all settings without effect. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(warnings);
         unsupportedByReason.forEach((reason, settings) -> lines.add("missing: " + describe(settings) + ": " + reason));

@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads a configuration file as editors save it: UTF-8, or UTF-16 with a byte order mark, and with any line ends. */
+/** Reads a configuration file in UTF-8, or UTF-16 with a byte order mark, with any line endings. */
 final class SettingsText {
     private static final int MAX_BYTES = 16 << 20;
 
     private SettingsText() {}
 
-    /** @return the text with {@code \n} as its line end; empty after a fault */
+    /** Returns the text with {@code \n} line endings, or an empty string after reporting an error. */
     static String read(Path file, SettingsReport report) {
         byte[] bytes;
         try (InputStream stream = Files.newInputStream(file)) {

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Turns settings of RabbitMQ into variables of Leveret, as the catalogue says. */
+/** Translates RabbitMQ settings into Leveret variables according to the catalogue. */
 final class SettingsTranslator {
     private static final String NONE = "none";
     private static final String UNLIMITED = "infinity";
-    /** A node takes no higher limit. */
+    /** The highest message size limit that a node accepts. */
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     private final Catalogue catalogue = Catalogue.ofKeys();
@@ -62,14 +62,14 @@ final class SettingsTranslator {
         }
     }
 
-    /** The catalogue has only those keys of the STOMP plugins that {@code rabbitmq.conf} has, too. */
+    /** Returns whether a setting is not in the catalogue, which lists only the {@code rabbitmq.conf} STOMP keys. */
     private boolean isUncatalogued(Setting setting) {
         return setting.key().matches("(web_)?stomp\\..*")
                 ? catalogue.find(setting.key(), setting.value()) == null
                 : !catalogue.hasSection(setting.key());
     }
 
-    /** RabbitMQ takes any key in a file of terms, and people tune its insides there. */
+    /** Ignores an unknown key in a classic file, where RabbitMQ accepts any key and users tune its internals. */
     private void ignoreUnknown(Setting setting) {
         String similar = catalogue.findSimilar(setting.key());
         if (similar == null) {
@@ -141,7 +141,7 @@ final class SettingsTranslator {
                 case "default_queue_type" -> variables.put(variable, value.contains("quorum") ? "quorum" : "classic");
                 case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
-                    // The others count in Listeners, or ask for what a node does in any case.
+                    // The remaining keys are handled by ListenerResolver, or request behaviour that is always on.
                 }
             }
         }
@@ -195,7 +195,7 @@ final class SettingsTranslator {
 
     private void updateLoopbackUsers(String key, String value) {
         if (!hasLoopbackUsers && value.equals("true")) {
-            loopbackUsers.clear(); // a list replaces the default one
+            loopbackUsers.clear(); // an explicit list replaces the default
         }
         hasLoopbackUsers = true;
         if (value.equals(NONE)) {
@@ -213,7 +213,7 @@ final class SettingsTranslator {
         }
     }
 
-    /** All addresses are Erlang's default, so the line means no more than its absence. */
+    /** Sets the inter-node address. The wildcard address is Erlang's default, so it is treated as unset. */
     private void setClusterInterface(Setting setting, String variable) {
         if (Networks.address(setting.value())
                 .filter(InetAddress::isAnyLocalAddress)

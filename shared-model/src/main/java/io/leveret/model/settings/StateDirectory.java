@@ -9,20 +9,20 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A folder that is laid out as {@code /var/lib/rabbitmq}. It has the cookie, the data and the pid file of a node, unless a
- * setting names another place.
+ * A directory with the layout of {@code /var/lib/rabbitmq}. It is the default location of a node's cookie, data and pid
+ * file.
  */
 final class StateDirectory {
     static final String VARIABLE = "LEVERET_STATE_DIR";
     private static final String DATA_VARIABLE = "LEVERET_DATA";
     private static final String NODE_NAME_VARIABLE = "LEVERET_NODE_NAME";
 
-    /** A node of docker-compose.yml. Release 0.1.0 called it rabbit1@node1. */
+    /** Matches a node name from docker-compose.yml, which release 0.1.0 spelled rabbit1@node1. */
     private static final Pattern COMPOSE_NODE = Pattern.compile("(?<![^,\\s])rabbit@node([123])(?![^=,\\s])");
 
     private StateDirectory() {}
 
-    /** Adds the variables that all other settings have left open. */
+    /** Adds defaults for the variables that no other setting has defined. */
     static void applyDefaults(Map<String, String> variables, SettingsReport report) {
         String directory = variables.get(VARIABLE);
         if (directory == null) {
@@ -55,9 +55,9 @@ final class StateDirectory {
                 .toString();
     }
 
-    /** A volume of release 0.1.0 is itself the data folder, and its node keeps its name. */
+    /** Selects the data directory. A release 0.1.0 volume is itself the data directory, and its node keeps its name. */
     private static void resolveDataDirectory(String directory, Map<String, String> variables, SettingsReport report) {
-        // RabbitMQ may have left its own data under the plain name.
+        // Add a suffix, because RabbitMQ may have left its own data under the plain name.
         String defaultDirectory = nodePath(directory, variables) + "-leveret";
         variables.put(DATA_VARIABLE, defaultDirectory);
         if (!hasData(directory)) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The types of values in the catalogue of settings. */
+/** Validates and converts values according to their type in the settings catalogue. */
 final class ValueType {
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final Pattern DECIMAL = Pattern.compile("[0-9]{1,9}(\\.[0-9]{1,9})?");
@@ -15,7 +15,7 @@ final class ValueType {
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** The levels of RabbitMQ's log, and those of this one. */
+    /** Maps RabbitMQ's log levels to Leveret's. */
     private static final Map<String, String> LEVELS = Map.of(
             "debug",
             "debug",
@@ -39,9 +39,9 @@ final class ValueType {
     private ValueType() {}
 
     /**
-     * The value as the variables of Leveret have it.
+     * Converts a value to the format of Leveret's variables.
      *
-     * @throws IllegalArgumentException when the value is not of this type; the message continues the name of the key
+     * @throws IllegalArgumentException if the value is not of this type; the message is meant to follow the key
      */
     static String convert(String type, String value) {
         if (type.startsWith("{")) {

@@ -21,11 +21,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator policies, limits and users that new vhosts get: {@code default_policies}, {@code default_limits} and
- * {@code default_users}. Each has a name, several keys, and a pattern for its vhosts. Pure. Any thread, once it is parsed.
+ * The operator policies, limits and users applied to new vhosts: {@code default_policies}, {@code default_limits} and
+ * {@code default_users}. Each entry has a name, several keys and a vhost pattern. Deterministic. Thread-safe once
+ * parsed.
  */
 public final class VhostDefaults {
-    /** Has these settings as lines of {@code rabbitmq.conf}. */
+    /** The variable that holds these settings, as lines in {@code rabbitmq.conf} format. */
     public static final String VARIABLE = "LEVERET_VHOST_DEFAULTS";
 
     private static final String POLICIES = "default_policies.operator";
@@ -61,11 +62,11 @@ public final class VhostDefaults {
             "f",
             1_209_600_000L);
 
-    /** The members by kind and name. */
+    /** The attributes of each entry, by kind and entry name. */
     private final Map<String, Map<String, Map<String, Object>>> entries =
             Map.of(POLICIES, new TreeMap<>(), LIMITS, new TreeMap<>(), USERS, new TreeMap<>());
 
-    /** @param password null: nobody can log in with a password */
+    /** A default user. A null {@code password} disables password login. */
     public record User(@Nullable String password, List<String> tags, PermissionDefinition permission) {
         @Override
         public String toString() {
@@ -75,7 +76,7 @@ public final class VhostDefaults {
 
     VhostDefaults() {}
 
-    /** @throws IllegalArgumentException names the first wrong setting */
+    /** @throws IllegalArgumentException naming the first invalid setting */
     public static VhostDefaults parse(String lines) {
         VhostDefaults defaults = new VhostDefaults();
         lines.lines().filter(line -> !line.isBlank()).forEach(line -> {
@@ -92,7 +93,7 @@ public final class VhostDefaults {
         return defaults;
     }
 
-    /** @throws IllegalArgumentException its message continues the key */
+    /** @throws IllegalArgumentException if the setting is invalid; the message is meant to follow the key */
     void put(String key, String value) {
         String kind = ATTRIBUTES_BY_KIND.keySet().stream()
                 .filter(each -> key.startsWith(each + "."))
@@ -121,7 +122,7 @@ public final class VhostDefaults {
             }
             case "ha_params" -> value.matches("[0-9]+") ? parseNumber(value) : splitList(value);
             case "expires", "message_ttl" -> value.matches("[0-9]+") ? parseNumber(value) : parseDuration(value);
-            // Unlike the memory and disk limits, these take MB for 2^20.
+            // Unlike the memory and disk limits, these interpret MB as 2^20 bytes.
             case "max_length_bytes", "max_in_memory_bytes" ->
                 ByteSize.parse(value.replaceFirst("(?i)([kmg])b$", "$1i"))
                         .orElseThrow(() -> new IllegalArgumentException("'" + value + "' is not a size such as 512MB"));
@@ -152,7 +153,7 @@ public final class VhostDefaults {
                 .sum();
     }
 
-    /** What is wrong with whole policies and users, by the beginning of their keys. */
+    /** Validates the complete policies and users, and returns the errors by key prefix. */
     Map<String, String> validate() {
         Map<String, String> errors = new TreeMap<>();
         VhostName placeholderVhost = new VhostName("/");
@@ -177,7 +178,7 @@ public final class VhostDefaults {
         return policies;
     }
 
-    /** Those of the first matching entry, by name. */
+    /** Returns the limits of the first matching entry in name order. */
     public Map<String, Object> limits(VhostName vhost) {
         Optional<Map<String, Object>> first =
                 matchingEntries(LIMITS, vhost).values().stream().findFirst();

@@ -1,4 +1,4 @@
-/** Reads the settings that a node of RabbitMQ has: its files and its environment variables. */
+/** Reads RabbitMQ's configuration files and environment variables. */
 @NullMarked
 package io.leveret.model.settings;
 

@@ -3,7 +3,7 @@ package io.leveret.model.timeline;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What the cluster reports about one of its nodes. */
+/** A timeline event that concerns one node of the cluster. */
 public enum ClusterEvent {
     JOINED("node %s joined the cluster"),
     STOPPING("node %s is shutting down"),
@@ -34,7 +34,7 @@ public enum ClusterEvent {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param eventName may be one of a later release */
+    /** Formats an event for display. {@code eventName} may name an event from a later release. */
     static String format(String eventName, String node) {
         return Stream.of(values())
                 .filter(event -> event.word().equals(eventName))

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 /**
  * The queues of one vhost on which an event had the same effect.
  *
- * @param effect the word of an {@link Effect}; a later release may add one
- * @param vhost empty for the sum of the vhosts that did not fit into the entry
- * @param names the first few
+ * @param effect the lower-case name of an {@link Effect}; later releases may add more
+ * @param vhost empty for the aggregate of the vhosts that did not fit into the entry
+ * @param names the first few queue names
  */
 public record QueueSet(String effect, String vhost, int count, List<String> names) {
     public QueueSet {
@@ -19,7 +19,7 @@ public record QueueSet(String effect, String vhost, int count, List<String> name
         names = List.copyOf(names);
     }
 
-    /** What happened to a queue. The worst comes first. */
+    /** The effect of an event on a queue, ordered from worst to best. */
     public enum Effect {
         DELETED("deleted, being transient"),
         UNCLEAN("promoted without being synchronised"),
@@ -42,7 +42,7 @@ public record QueueSet(String effect, String vhost, int count, List<String> name
         }
     }
 
-    /** Such as "3 queues promoted". */
+    /** Returns a phrase such as "3 queues promoted". */
     public static String text(String effect, int count) {
         String phrase = Stream.of(Effect.values())
                 .filter(each -> each.word().equals(effect))

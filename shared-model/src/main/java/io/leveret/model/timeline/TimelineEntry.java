@@ -6,13 +6,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that somebody requested, or an event of the cluster: see docs/operating/timeline.md. Nodes store this JSON.
+ * A requested change or a cluster event. See docs/operating/timeline.md. Nodes store its JSON form.
  *
- * @param id a UUID, the same on every node and admin
- * @param order sorts the entries. It is the time, unless that would put the entry before one that its node already had
- * @param time milliseconds since 1970, by the clock of the recording node
- * @param topic each has a bound of its own, so that a flood of one does not displace the others
- * @param queues those that an event concerns
+ * @param id a UUID, identical on every node and admin
+ * @param order the sort key. It equals the time, unless that would place the entry before one that its node already had
+ * @param time milliseconds since the epoch, by the clock of the recording node
+ * @param topic the category. Each has its own size limit, so that a flood in one does not evict the others
+ * @param queues the queues affected by an event
  */
 public record TimelineEntry(
         String id,
@@ -27,10 +27,10 @@ public record TimelineEntry(
     public static final String CLUSTER = "cluster";
     public static final String OPERATIONS = "operations";
 
-    /** The id that the admin has given to the change in a request. */
+    /** Request header with the id that the admin assigned to the change. */
     public static final String ID_HEADER = "Leveret-Change";
 
-    /** The {@link Author#via} of a request. */
+    /** Request header that carries {@link Author#via}. */
     public static final String VIA_HEADER = "Leveret-Via";
 
     public TimelineEntry {
@@ -42,7 +42,7 @@ public record TimelineEntry(
         queues = List.copyOf(queues);
     }
 
-    /** The same entry, with only the queues of these vhosts. */
+    /** Returns a copy that contains only the queues of the given vhosts. */
     public TimelineEntry within(Predicate<String> vhostFilter) {
         List<QueueSet> visibleQueues =
                 queues.stream().filter(set -> vhostFilter.test(set.vhost())).toList();
@@ -50,18 +50,20 @@ public record TimelineEntry(
     }
 
     /**
+     * The originator of an entry.
+     *
      * @param user empty for the cluster itself
-     * @param node the node that recorded the entry; empty for a row that only an admin has
+     * @param node the node that recorded the entry; empty for a row that exists only in an admin
      */
     public record Author(String user, String via, String node) {
         public static final String PAGE = "page";
         public static final String API = "api";
         public static final String CLI = "cli";
 
-        /** An admin of release 1.0.0, which does not tell its pages from its API. */
+        /** An admin of release 1.0.0, which does not distinguish its pages from its API. */
         public static final String ADMIN = "admin";
 
-        /** A node itself. A request with this was forwarded by the node that records it. */
+        /** A node. A request with this value was forwarded by another node, which records it itself. */
         public static final String NODE = "node";
 
         public Author {
@@ -72,16 +74,18 @@ public record TimelineEntry(
     }
 
     /**
-     * @param verb such as "save", or the word of a {@link ClusterEvent}
+     * The operation and the object that it applies to.
+     *
+     * @param verb such as "save", or the lower-case name of a {@link ClusterEvent}
      * @param kind such as "policy" or "node"
-     * @param vhost empty for an object of the whole cluster
+     * @param vhost empty for a cluster-wide object
      */
     public record Action(String verb, String kind, String vhost, String name) {
         private static final int MAX_KEYWORD_CHARS = 100;
         private static final int MAX_VHOST_CHARS = 255;
         private static final int MAX_NAME_CHARS = 2_000;
 
-        /** A refused request may have a name of any length. */
+        /** Truncates the fields, because a refused request may contain names of any length. */
         public Action {
             verb = truncate(verb, MAX_KEYWORD_CHARS);
             kind = truncate(kind, MAX_KEYWORD_CHARS);
@@ -91,7 +95,10 @@ public record TimelineEntry(
     }
 
     /**
-     * @param outcome "done", "refused" or "unknown". A row that only an admin has may also be "started" or "unavailable"
+     * The outcome of an action.
+     *
+     * @param outcome "done", "refused" or "unknown". A row that exists only in an admin may also be "started" or
+     *     "unavailable"
      * @param before the object as JSON; null if it did not exist, or if the action has no such state
      */
     public record Result(
@@ -103,7 +110,7 @@ public record TimelineEntry(
         public static final String REFUSED = "refused";
         public static final String UNKNOWN = "unknown";
 
-        /** Stands for an object that may have existed. Undo must not take it for one that did not. */
+        /** Placeholder for an object that may have existed but was not stored. Undo must not treat it as absent. */
         public static final String NOT_STORED = "{\"state\":\"(too large or unreadable, not stored)\"}";
 
         private static final int MAX_REASON_CHARS = 2_000;

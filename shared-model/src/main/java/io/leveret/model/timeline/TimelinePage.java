@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Entries in the order in which one node got them, for those that keep a copy.
+ * A page of entries in the order in which one node received them, for clients that keep a copy.
  *
  * @param cluster the id of the node's cluster
- * @param next asks the same process for the entries after these. Any other process starts from the beginning
+ * @param next the cursor for the next page. It is valid only for the same process; any other starts from the beginning
  */
 public record TimelinePage(
         String cluster,

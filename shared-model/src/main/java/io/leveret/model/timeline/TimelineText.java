@@ -4,11 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Words an entry for people. Pure. */
+/** Formats timeline entries as human-readable text. Deterministic. */
 public final class TimelineText {
     private TimelineText() {}
 
-    /** Such as "save policy ha in /", or "failover from rabbit2@host: 3 queues promoted". */
+    /** Returns a summary such as "save policy ha in /", or "failover from rabbit2@host: 3 queues promoted". */
     public static String summary(TimelineEntry entry) {
         TimelineEntry.Action action = entry.action();
         if (!entry.topic().equals(TimelineEntry.CLUSTER)) {

@@ -1,4 +1,4 @@
-/** The entries of the cluster's timeline, as nodes, admins and the CLI exchange them. */
+/** The entries of the cluster timeline, as exchanged between nodes, admins and the CLI. */
 @NullMarked
 package io.leveret.model.timeline;
 

@@ -3,10 +3,10 @@ package io.leveret.model.view;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An external authentication backend, as one node has just found it.
+ * The result of checking an external authentication backend from one node.
  *
- * @param backend null if the node did not answer, so that its backends are unknown
- * @param fault why it is not usable; null if it is
+ * @param backend null if the node did not respond, so that its backends are unknown
+ * @param fault why the backend is unusable; null if it works
  */
 public record AuthBackendView(
         String node, @Nullable String backend, @Nullable String fault) {}

@@ -14,7 +14,8 @@ import java.util.zip.CRC32C;
  *
  * @param destinationType {@code queue} or {@code exchange}
  * @param propertiesKey identifies the binding among those with the same source and destination. It is the form-encoded
- *     routing key, followed by {@code ~} and a hash of the arguments if there are any; only {@code ~} without both
+ *     routing key, followed by {@code ~} and a hash of the arguments if there are any; just {@code ~} if there is
+ *     neither
  */
 public record BindingView(
         String source,
@@ -30,7 +31,7 @@ public record BindingView(
 
     private static final String HASH_SEPARATOR = "~";
 
-    /** The key of a binding with these properties. */
+    /** Returns the properties key of a binding with the given routing key and arguments. */
     public static String propertiesKey(String routingKey, Map<String, Object> arguments) {
         if (arguments.isEmpty()) {
             return routingKey.isEmpty() ? HASH_SEPARATOR : encode(routingKey);
@@ -39,8 +40,8 @@ public record BindingView(
     }
 
     /**
-     * Whether a path segment, decoded once, names this binding. Clients send either the key from the JSON, or the key
-     * with an unencoded routing key.
+     * Returns whether a path segment, decoded once, identifies this binding. Clients send either the key from the JSON,
+     * or the key with an unencoded routing key.
      */
     public boolean isNamedBy(String segment) {
         if (segment.equals(propertiesKey) || (arguments.isEmpty() && segment.equals(routingKey))) {

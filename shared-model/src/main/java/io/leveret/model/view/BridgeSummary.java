@@ -1,11 +1,11 @@
 package io.leveret.model.view;
 
 /**
- * The shovels, federation links or migration bridges of a node, or of the cluster.
+ * Counts of the shovels, federation links or migration bridges of a node or the cluster.
  *
  * @param kind {@code shovel}, {@code federation} or {@code migration}
- * @param down those whose last attempt has failed
- * @param blocked those that run, but whose target accepts nothing
+ * @param down the number whose last attempt failed
+ * @param blocked the number that are running, but whose target is not accepting messages
  */
 public record BridgeSummary(String kind, int total, int down, int blocked) {
     public BridgeSummary plus(BridgeSummary other) {

@@ -2,13 +2,13 @@ package io.leveret.model.view;
 
 /** Two running nodes that cannot reach each other. A failure in one direction is enough, so the order of the nodes has no meaning. */
 public record BrokenLink(String node, String peer, String cause) {
-    /** The cause if no port has been probed. */
+    /** The cause reported when no port has been probed. */
     public static final String LINK_DOWN = "their link is down, or keeps breaking";
 
     public static final String ADVICE =
             "Repair the network between them, or stop one of the two. Until then, stop no other node.";
 
-    /** Sorts the two names, so that both nodes report the same link. */
+    /** Creates a link with the node names sorted, so that both nodes report the same value. */
     public static BrokenLink between(String first, String second, String cause) {
         return first.compareTo(second) < 0
                 ? new BrokenLink(first, second, cause)
@@ -19,7 +19,7 @@ public record BrokenLink(String node, String peer, String cause) {
         return node.equals(name) || peer.equals(name);
     }
 
-    /** Names the nodes, the cause and the next step. */
+    /** Returns a message with the nodes, the cause and the recommended action. */
     public String describe() {
         return node + " and " + peer + " are running, but cannot reach each other: " + cause + ". " + ADVICE;
     }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state {@code starting}, {@code running}, {@code flow} or {@code closing}
  * @param idleSince the time of the last use; absent while the channel is in use
- * @param pendingRaftCommands always 0: there are no quorum queues
- * @param consumerDetails only in the answer for a single channel
- * @param publishes the numbers of messages by exchange; only in the answer for a single channel or exchange
+ * @param pendingRaftCommands always 0, because queues are not replicated with Raft
+ * @param consumerDetails only in the response for a single channel
+ * @param publishes the message counts by exchange; only in the response for a single channel or exchange
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ChannelView(
@@ -43,6 +43,6 @@ public record ChannelView(
     /** The counters of the channel's publishes to one exchange. */
     public record Publishing(ExchangeReference exchange, MessageStats stats) {}
 
-    /** An exchange, named. */
+    /** Identifies an exchange. */
     public record ExchangeReference(String name, String vhost) {}
 }

@@ -2,7 +2,7 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/** The connection that something belongs to. */
+/** Identifies the connection that owns a channel or an exclusive queue. */
 public record ConnectionReference(
         String name,
         @JsonProperty("peer_host") String peerHost,

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection. Its figures are absent for a moment after it was opened.
+ * A client connection. Its statistics are briefly absent after it opens.
  *
  * @param state {@code starting}, {@code running}, {@code blocking}, {@code blocked}, {@code flow} or {@code closing}
  * @param tlsProtocol such as {@code tlsv1.3}; this and the next three are empty without TLS
- * @param peerSubject of the client's certificate; this and the next two are empty without TLS, null when the client has
- *     none
- * @param connectedAt milliseconds since 1970
+ * @param peerSubject the client certificate's subject; this and the next two are empty without TLS, and null without a
+ *     certificate
+ * @param connectedAt milliseconds since the epoch
  * @param timeout the negotiated heartbeat, in seconds
- * @param publishMemory the bytes that its publishes and transactions hold of the node's memory for messages in transit
- * @param publishState why it holds or waits for that memory, such as {@code receiving_body}
+ * @param publishMemory the bytes of the node's in-transit message memory held by its publishes and transactions
+ * @param publishState why it holds or is waiting for that memory, such as {@code receiving_body}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ConnectionView(
@@ -64,7 +64,7 @@ public record ConnectionView(
         @JsonProperty("publish_memory") @Nullable Long publishMemory,
         @JsonProperty("publish_state") @Nullable String publishState)
         implements Named {
-    /** The constructor of release 1.1, without the fields about publishes. */
+    /** Constructor for compatibility with release 1.1, without the publish fields. */
     public ConnectionView(
             String name,
             String node,

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Counters by name, written as {@code "name": 7, "name_details": {"rate": 1.2}}, in the order given. */
+/** Counters by name, serialized as {@code "name": 7, "name_details": {"rate": 1.2}}, in the order given. */
 public record CounterSet(Map<String, Count> counts) {
     private static final String DETAILS = "_details";
 
@@ -15,7 +15,6 @@ public record CounterSet(Map<String, Count> counts) {
         counts = Collections.unmodifiableMap(new LinkedHashMap<>(counts));
     }
 
-    /** Reads the JSON form. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static CounterSet fromJson(Map<String, Object> json) {
         Map<String, Count> counts = new LinkedHashMap<>();
@@ -27,7 +26,6 @@ public record CounterSet(Map<String, Count> counts) {
         return new CounterSet(counts);
     }
 
-    /** The JSON form. */
     @JsonValue
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
@@ -38,7 +36,7 @@ public record CounterSet(Map<String, Count> counts) {
         return json;
     }
 
-    /** The sum of both, counter by counter. */
+    /** Returns the per-counter sum of this set and another. */
     public CounterSet plus(CounterSet other) {
         Map<String, Count> sums = new LinkedHashMap<>(counts);
         other.counts.forEach((name, count) -> sums.merge(name, count, Count::plus));

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The export of all definitions. An export of one vhost has no users, vhosts, permissions and global parameters, and
- * its objects have no field for the vhost.
+ * An export of all definitions. A single-vhost export omits users, vhosts, permissions and global parameters, and its
+ * objects have no vhost field.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DefinitionsView(
@@ -27,7 +27,7 @@ public record DefinitionsView(
         List<ExportedExchange> exchanges,
         List<ExportedBinding> bindings) {
 
-    /** A vhost as exported; the default type only when given. */
+    /** An exported vhost. The default queue type is present only if it was set. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedVhost(
             String name,
@@ -36,7 +36,7 @@ public record DefinitionsView(
             @JsonProperty("default_queue_type") @Nullable String defaultQueueType,
             VhostView.@Nullable Metadata metadata) {}
 
-    /** A queue as exported. */
+    /** An exported queue. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedQueue(
             String name,
@@ -45,7 +45,7 @@ public record DefinitionsView(
             @JsonProperty("auto_delete") boolean isAutoDelete,
             Map<String, Object> arguments) {}
 
-    /** An exchange as exported. */
+    /** An exported exchange. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedExchange(
             String name,
@@ -56,7 +56,7 @@ public record DefinitionsView(
             @JsonProperty("internal") boolean isInternal,
             Map<String, Object> arguments) {}
 
-    /** A binding as exported. */
+    /** An exported binding. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedBinding(
             String source,

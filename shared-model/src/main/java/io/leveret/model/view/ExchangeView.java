@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An exchange. {@code policy} is absent when none matches.
  *
- * @param incoming the channels that publish to it; only in the answer for a single exchange
- * @param messagesDelayed how many messages wait for their time; only of a delayed-message exchange, if that is known
+ * @param incoming the channels that publish to it; only in the response for a single exchange
+ * @param messagesDelayed the number of messages that are not yet due; only for a delayed-message exchange, if known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ExchangeView(
@@ -32,7 +32,7 @@ public record ExchangeView(
     public record Incoming(
             @JsonProperty("channel_details") ConsumerView.ChannelReference channel, MessageStats stats) {}
 
-    /** Always empty, as in RabbitMQ by default. Only in the answer for a single exchange. */
+    /** Always empty, as in RabbitMQ by default. Present only in the response for a single exchange. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public @Nullable List<Object> outgoing() {
         return incoming == null ? null : List.of();

@@ -7,20 +7,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A federation link, with the fields that RabbitMQ gives, and some more.
+ * A federation link, with RabbitMQ's fields and some Leveret extensions.
  *
- * @param node the node that runs it; null when none does
- * @param exchange the exchange here; null for a queue
- * @param queue the queue here; null for an exchange
+ * @param node the node that runs the link; null if none does
+ * @param exchange the local exchange; null for a queue link
+ * @param queue the local queue; null for an exchange link
  * @param type {@code exchange} or {@code queue}
  * @param id 8 hexadecimal digits
  * @param status {@code starting}, {@code running}, or {@code error} after a failure
- * @param error why it does not run
- * @param uri without a password; empty when the link cannot be planned
- * @param timestamp when the status began, in UTC
- * @param isIdle Leveret's addition: no consumer of the queue waits for messages, so the link takes none
- * @param moved Leveret's addition: the messages that this node has moved
- * @param movedAt Leveret's addition: when the last message was moved, in UTC
+ * @param error why the link is not running
+ * @param uri without a password; empty if the link cannot be planned
+ * @param timestamp when the status last changed, in UTC
+ * @param isIdle Leveret extension: no consumer of the queue is waiting for messages, so the link pulls none
+ * @param moved Leveret extension: the number of messages that this node has moved
+ * @param movedAt Leveret extension: when the last message was moved, in UTC
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FederationLinkView(
@@ -42,7 +42,7 @@ public record FederationLinkView(
         @JsonProperty("messages_moved") @Nullable Long moved,
         @JsonProperty("last_moved_at") @Nullable String movedAt) {
 
-    /** A link has no channel. Telegraf reads its throughput here, so both counters are the moved messages. */
+    /** Emulates the channel from which Telegraf reads a link's throughput. Both counters report the moved messages. */
     @JsonAnyGetter
     Map<String, Object> localChannel() {
         return moved == null

@@ -3,7 +3,7 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * A message taken by {@code POST …/get}.
+ * A message returned by {@code POST …/get}.
  *
  * @param remaining ready messages left in the queue
  * @param properties an object with the properties that are set; an empty list when there are none

@@ -1,4 +1,4 @@
 package io.leveret.model.view;
 
-/** A parameter of the whole cluster. */
+/** A cluster-wide runtime parameter. */
 public record GlobalParameterView(String name, Object value) implements Named {}

@@ -1,11 +1,11 @@
 package io.leveret.model.view;
 
 /**
- * An import of definitions that is under way.
+ * The progress of a running definitions import.
  *
- * @param node the node that makes it
- * @param user who has sent the file
- * @param done the changes that the cluster has made
- * @param total the changes that the file needs; 0 while the node checks it
+ * @param node the node that performs the import
+ * @param user the user who uploaded the file
+ * @param done the number of changes applied so far
+ * @param total the number of changes required; 0 while the node is validating the file
  */
 public record ImportProgress(String node, String user, int done, int total) {}

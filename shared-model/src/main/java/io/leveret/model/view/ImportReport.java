@@ -9,22 +9,22 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What an import of definitions has done, or would do.
+ * The result of a definitions import or of its dry run.
  *
- * @param isImported false after a dry run and for a refused file: then nothing has changed
+ * @param isImported false for a dry run or a rejected file, in which case nothing has changed
  * @param counts the number of objects for each result that occurs
- * @param objects the most remarkable results first. Of a large file only objects with notes
- * @param omitted the number of objects that are counted and not listed
+ * @param objects ordered by severity, highest first. For a large file, only the objects with notes
+ * @param omitted the number of objects that are counted but not listed
  */
 public record ImportReport(
         @JsonProperty("imported") boolean isImported,
         Map<String, Integer> counts,
         List<ImportedObject> objects,
         int omitted) {
-    /** Nobody reads more lines. It holds for each result, so that the notes of one cannot hide those of another. */
+    /** Maximum number of objects listed per result, so that the notes of one result cannot crowd out another's. */
     private static final int MAX_LISTED = 1_000;
 
-    /** The report of all objects in a file. */
+    /** Builds the report from the results of all objects in a file. */
     public static ImportReport of(boolean isImported, List<ImportedObject> allObjects) {
         List<ImportedObject> sorted = allObjects.stream()
                 .sorted(Comparator.comparing(ImportedObject::result).reversed())
@@ -43,7 +43,7 @@ public record ImportReport(
         return new ImportReport(isImported, counts, listed, allObjects.size() - listed.size());
     }
 
-    /** The counts for people, such as "1 skipped, 12 created". */
+    /** Returns the counts as readable text, such as "1 skipped, 12 created". */
     public String summary() {
         return counts.isEmpty()
                 ? "no objects"
@@ -52,7 +52,7 @@ public record ImportReport(
                         .collect(Collectors.joining(", "));
     }
 
-    /** A line for each object with notes. */
+    /** Returns one line for each object with notes. */
     public List<String> remarks() {
         return objects.stream()
                 .filter(object -> !object.notes().isEmpty())
@@ -60,7 +60,7 @@ public record ImportReport(
                 .toList();
     }
 
-    /** A line for each object that is refused. */
+    /** Returns one line for each rejected object. */
     public List<String> faults() {
         return objects.stream()
                 .filter(object -> object.result() == Result.REFUSED)

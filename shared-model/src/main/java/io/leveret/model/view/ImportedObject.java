@@ -7,37 +7,37 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an import does with one object of a definitions file.
+ * The import result for one object of a definitions file.
  *
- * @param place where the object is in the file, such as {@code queues[3]}
- * @param vhost null for objects of the whole cluster
- * @param notes the reason for the result, and what else to know
+ * @param place the object's position in the file, such as {@code queues[3]}
+ * @param vhost null for cluster-wide objects
+ * @param notes the reason for the result, and any further remarks
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ImportedObject(String place, @Nullable String vhost, String name, Result result, List<String> notes) {
-    /** The results, from the least to the most remarkable one. */
+    /** The possible results, in increasing order of severity. */
     public enum Result {
-        /** It is there already. */
+        /** The object already exists. */
         UNCHANGED,
-        /** It replaces an object of its name. */
+        /** The object replaces an existing one with the same name. */
         UPDATED,
-        /** It is made as written. */
+        /** The object is created as specified. */
         CREATED,
-        /** It is made, but not as written. */
+        /** The object is created with modifications. */
         CHANGED,
-        /** It is not made; the rest of the file is. */
+        /** The object is skipped, but the rest of the file is imported. */
         SKIPPED,
-        /** It is wrong, so nothing of the file is made. */
+        /** The object is invalid, so nothing in the file is imported. */
         REFUSED;
 
-        /** As reports write it. */
+        /** Returns the name used in reports. */
         @JsonValue
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** One line for people. */
+    /** Formats the result as one human-readable line. */
     public String line() {
         return place + (name.isEmpty() ? "" : " '" + name + "'") + (vhost == null ? "" : " in vhost '" + vhost + "'")
                 + ": " + result.word() + (notes.isEmpty() ? "" : ": " + String.join("; ", notes));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of logins at a node.
+ * Counts of the login attempts on a node.
  *
  * @param address absent in rows by protocol
  * @param user absent in rows by protocol

@@ -5,22 +5,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node makes of a login, past its cache. It contains no password or token.
+ * Explains how one node evaluates a login, bypassing its cache. It contains no password or token.
  *
- * @param steps the backends that were asked, in order
+ * @param steps the backends that were queried, in order
  * @param user null if the login is refused
  */
 public record LoginExplanation(
         String node, List<Step> steps, @Nullable User user) {
 
     /**
+     * The result of querying one backend.
+     *
      * @param role {@code authentication} or {@code authorisation}
      * @param outcome {@code accepted}, {@code refused} or {@code unavailable}
-     * @param notes the groups or scopes that were used and dropped, and last the reason of a failure
+     * @param notes the groups or scopes that were used or dropped, followed by the reason for any failure
      */
     public record Step(String backend, String role, String outcome, List<String> notes) {}
 
-    /** @param expiresAt in milliseconds since the epoch; null for never */
+    /** The authenticated user. {@code expiresAt} is in milliseconds since the epoch, or null for no expiry. */
     public record User(
             String name,
             String backend,
@@ -29,11 +31,11 @@ public record LoginExplanation(
             List<Access> access) {}
 
     /**
-     * The answer for a vhost, or for the queue or exchange in the request.
+     * The access decision for a vhost, or for the queue or exchange in the request.
      *
      * @param subject such as {@code vhost '/'} or {@code write to queue 'orders'}
      * @param outcome {@code allowed}, {@code refused} or {@code unavailable}
-     * @param notes the rights in a vhost, as patterns or scopes, and what the backend was asked
+     * @param notes the permissions in a vhost, as patterns or scopes, and the queries sent to the backend
      */
     public record Access(String subject, String outcome, List<String> notes) {}
 }

@@ -3,10 +3,10 @@ package io.leveret.model.view;
 import java.util.List;
 
 /**
- * What is on a node that is drained, or is about to be.
+ * The work that remains on a node that is drained or about to be.
  *
- * @param leaders how many can move to another node
- * @param shovels how many are about to leave the node
- * @param staying the queues that no other node can lead now
+ * @param leaders the number of leaders that can move to another node
+ * @param shovels the number of shovels that are about to leave the node
+ * @param staying the queues that no other node can currently lead
  */
 public record MaintenanceView(boolean draining, int connections, long leaders, long shovels, List<String> staying) {}

@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a cluster, or a node that is about to become one. Null stands for "not known".
+ * A cluster member, or a node that is about to join. Null fields are unknown.
  *
  * @param control the address of its control API, as host:port
  * @param role {@code data} or {@code witness}
  * @param raft {@code leader}, {@code voter} or {@code learner}
- * @param boot rises with each start of its broker
- * @param state that of its process, or {@code unreachable}, or {@code foreign} when it now belongs to another cluster
- * @param waitsFor each completes the sentence "It waits for"
+ * @param boot increases each time its broker starts
+ * @param state the process state, or {@code unreachable}, or {@code foreign} if it now belongs to another cluster
+ * @param waitsFor the conditions that the node is waiting for, each phrased to follow "It waits for"
  */
 public record MemberView(
         String name,
@@ -26,13 +26,13 @@ public record MemberView(
         @JsonProperty("waits_for") List<String> waitsFor,
         @JsonProperty("set_aside") @Nullable SetAsideSummary setAside) {
 
-    /** This with what was found out by asking the node. */
+    /** Returns a copy with the state that the node itself reported. */
     public MemberView found(String reportedState, @Nullable String reportedVersion, List<String> reportedWaits) {
         return new MemberView(
                 name, control, role, raft, reportedVersion, boot, reportedState, isDrained, reportedWaits, setAside);
     }
 
-    /** This with the messages that the node has set aside. */
+    /** Returns a copy with the given summary of set-aside messages. */
     public MemberView with(@Nullable SetAsideSummary summary) {
         return new MemberView(name, control, role, raft, version, boot, state, isDrained, waitsFor, summary);
     }

@@ -4,9 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The parts of a node's memory that monitoring tools expect. */
+/** The categories of a node's memory breakdown that monitoring tools expect. */
 public final class MemoryParts {
-    /** Java has one heap for all of these, or they do not exist. */
+    /** Categories that are not measured, because they share the Java heap or do not exist in Leveret. */
     private static final List<String> UNMEASURED_CATEGORIES = List.of(
             "connection_readers",
             "connection_writers",
@@ -32,14 +32,14 @@ public final class MemoryParts {
 
     private MemoryParts() {}
 
-    /** The measured parts, and 0 for each other one, so that their sum stays right. */
+    /** Returns the measured categories plus 0 for all others, so that the sum is unchanged. */
     public static Map<String, Object> completed(Map<String, Object> measured) {
         Map<String, Object> breakdown = new LinkedHashMap<>(measured);
         UNMEASURED_CATEGORIES.forEach(category -> breakdown.putIfAbsent(category, 0));
         return breakdown;
     }
 
-    /** Each part in percent of their sum, rounded up. */
+    /** Returns each category as a percentage of the total, rounded up. */
     public static Map<String, Object> percentages(Map<String, Object> measured) {
         Map<String, Double> bytesByCategory = new LinkedHashMap<>();
         completed(measured).forEach((category, value) -> {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Message counters in the form of the HTTP API: {@code "publish": 7, "publish_details": {"rate": 1.2}}. A counter that
- * an object does not have is absent, not 0. For example, a channel that never published has no counter of publishes.
+ * Message counters, serialized as in the HTTP API: {@code "publish": 7, "publish_details": {"rate": 1.2}}. An unused
+ * counter is absent rather than 0. For example, a channel that never published has no publish counter.
  */
 public record MessageStats(Map<Counter, Count> counts) {
 
@@ -38,13 +38,13 @@ public record MessageStats(Map<Counter, Count> counts) {
             this.jsonName = jsonName;
         }
 
-        /** As written in JSON. */
+        /** Returns the name used in JSON. */
         public String word() {
             return jsonName;
         }
     }
 
-    /** The total since the start, and how it changes. */
+    /** A counter's cumulative total and its rate. */
     public record Count(long total, Rate rate) {
         static final Count NONE = new Count(0, Rate.ZERO);
 
@@ -53,7 +53,6 @@ public record MessageStats(Map<Counter, Count> counts) {
             return rate.rate();
         }
 
-        /** The sum of both. */
         public Count plus(Count other) {
             return new Count(total + other.total, rate.plus(other.rate));
         }
@@ -65,7 +64,7 @@ public record MessageStats(Map<Counter, Count> counts) {
         counts = counts.isEmpty() ? Map.of() : new EnumMap<>(counts);
     }
 
-    /** Reads the JSON form and ignores unknown names. */
+    /** Deserializes from JSON, ignoring unknown names. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static MessageStats fromJson(Map<String, Object> json) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
@@ -78,7 +77,6 @@ public record MessageStats(Map<Counter, Count> counts) {
         return new MessageStats(counts);
     }
 
-    /** The JSON form. */
     @JsonValue
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();

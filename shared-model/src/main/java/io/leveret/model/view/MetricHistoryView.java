@@ -8,12 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last minutes of one object, for charts.
+ * The recent metric history of one object, for charts.
  *
- * @param figures a value for each step, the oldest first; null where the figure is not known. The last step ends now.
+ * @param figures one value per interval for each metric, oldest first; null where unknown. The last interval ends now.
  */
 public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
-    /** The objects whose past the nodes keep. */
+    /** The kinds of objects for which nodes keep a history. */
     public enum Kind {
         QUEUE,
         EXCHANGE,
@@ -21,15 +21,16 @@ public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
         CHANNEL,
         NODE;
 
-        /** As written in a path. */
+        /** Returns the name used in URL paths. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * Joins the answers of two nodes to one question. Each node counts its own publishes to an exchange, so these add
-     * up. Other objects are on one node at a time, but two nodes know the step in which a queue has moved.
+     * Merges the responses of two nodes to the same query. Exchange values are summed, because each node counts its own
+     * publishes. Other objects live on one node at a time and take the maximum, because two nodes report the interval
+     * in which a queue moved.
      */
     public MetricHistoryView with(MetricHistoryView other, Kind kind) {
         Map<String, List<@Nullable Double>> merged = new LinkedHashMap<>(figures);

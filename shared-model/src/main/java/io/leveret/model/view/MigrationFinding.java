@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of one object of another cluster when it moves here.
+ * The outcome of migrating one object from another cluster.
  *
- * @param kind its list in a definitions file, such as {@code queues}; or {@code listeners} or {@code plugins}
+ * @param kind its section in a definitions file, such as {@code queues}; or {@code listeners} or {@code plugins}
  * @param vhost null for objects without a vhost
  * @param result {@link #SAME}, {@link #DIFFERENT} or {@link #IMPOSSIBLE}
- * @param note how it differs, why it cannot move, or what to know about it; null when there is nothing to say
+ * @param note how it differs, why it cannot be migrated, or another remark; null if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationFinding(

@@ -6,14 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a migration would do, or has done.
+ * The result of a migration step, or of its dry run.
  *
- * @param messages how many messages wait at the other cluster; null when only a definitions file was given, or its statistics are off
- * @param bytes the size of their bodies
- * @param diskFree the free disk space of the node here that has the least, in bytes; each copy of a queue needs its own
- * @param test what happened to the test message; null when none was sent
- * @param empty true after a finish with its proof. A node of release 0.3.0 makes none
- * @param left after a forced finish: what may still be at the cluster that was left
+ * @param messages the number of messages queued in the other cluster; null if only a definitions file was given, or its
+ *     statistics are off
+ * @param bytes the total size of their bodies
+ * @param diskFree the lowest free disk space among this cluster's nodes, in bytes; each replica of a queue needs its
+ *     own space
+ * @param test the outcome of the test message; null if none was sent
+ * @param empty true if a finish has verified that the old cluster is empty. Release 0.3.0 does not verify this
+ * @param left after a forced finish, what may remain in the old cluster
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationReport(
@@ -24,7 +26,7 @@ public record MigrationReport(
         @Nullable String test,
         @Nullable Boolean empty,
         @Nullable String left) {
-    /** A sentence on the queues that get another policy or fewer mirrors here; empty if there is none. */
+    /** Returns a warning about queues that get a different policy or fewer mirrors, or "" if there are none. */
     public String policyWarning() {
         long queues = findings.stream()
                 .filter(finding ->
@@ -35,7 +37,7 @@ public record MigrationReport(
                 : (queues == 1 ? "1 queue gets" : queues + " queues get") + " another policy or fewer mirrors here.";
     }
 
-    /** After a finish: why the data of the cluster that was left must be kept; null if it is proved to be empty. */
+    /** After a finish, returns why the old cluster's data must be kept, or null if it is verified to be empty. */
     public @Nullable String doubt() {
         if (Boolean.TRUE.equals(empty)) {
             return null;

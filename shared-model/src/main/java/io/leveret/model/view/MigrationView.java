@@ -8,15 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A migration that is under way.
+ * A migration in progress.
  *
  * @param source the HTTP API of the other cluster, without user and password
  * @param direction {@link #HERE} or {@link #BACK}
- * @param draining patterns of the queues whose messages are all taken
+ * @param draining patterns of the queues that are being drained completely
  * @param startedAt in UTC
- * @param error why the other cluster does not answer; then counts and clients are missing
- * @param clients who is still connected to the side that gives
- * @param faults why definitions that have appeared there do not follow
+ * @param error why the other cluster is not responding, in which case counts and clients are missing
+ * @param clients the clients still connected to the sending cluster
+ * @param faults errors that prevented copying new definitions from the other cluster
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MigrationView(
@@ -32,14 +32,15 @@ public record MigrationView(
     public static final String BACK = "back";
 
     /**
-     * A queue on its way.
+     * A queue that is being migrated.
      *
-     * @param left messages that are still at the side that gives; null when unknown
-     * @param perSecond how fast their number falls; null when it does not
-     * @param secondsLeft until the queue is empty there, at this speed
-     * @param moved messages since the node that leads the queue began to move it
-     * @param state {@code waiting} for consumers, {@code moving}, {@code blocked} by its target, {@code starting} or {@code error}
-     * @param reason of an error, a block or an unknown length
+     * @param left the number of messages still in the sending cluster; null if unknown
+     * @param perSecond the rate at which that number is falling; null if it is not
+     * @param secondsLeft the estimated time until the source queue is empty
+     * @param moved the number of messages moved since the queue's current leader started the transfer
+     * @param state {@code waiting} for consumers, {@code moving}, {@code blocked} by its target, {@code starting} or
+     *     {@code error}
+     * @param reason explains an error, a block or an unknown length
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record MovingQueue(
@@ -52,7 +53,7 @@ public record MigrationView(
             String state,
             @Nullable String reason) {}
 
-    /** @param name the name that the client gave its connection, or its program */
+    /** A client that is still connected. {@code name} is its connection name, or else its program. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record RemainingClient(@Nullable String name, String address, String user, String vhost, String protocol) {}
 }

@@ -7,14 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a move of messages has come.
+ * The progress of a message move.
  *
- * @param node the node that does the work
- * @param reason why the move waits, has failed, or has ended early
- * @param total how many messages were to be moved at the start
- * @param moved how many have left the queue
- * @param destinations how many each queue has got
- * @param kept how many stay in the queue, by reason
+ * @param node the node that performs the move
+ * @param reason why the move is waiting, has failed, or has ended early
+ * @param total the number of messages to move, as counted at the start
+ * @param moved the number of messages that have left the queue
+ * @param destinations the number of messages that each destination queue has received
+ * @param kept the number of messages that stay in the queue, by reason
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record MoveView(
@@ -33,7 +33,7 @@ public record MoveView(
     public static final String CANCELLED = "cancelled";
     public static final String FAILED = "failed";
 
-    /** Whether the move does nothing more. */
+    /** Returns whether the move has finished, failed or been cancelled. */
     public boolean hasEnded() {
         return !state.equals(RUNNING);
     }

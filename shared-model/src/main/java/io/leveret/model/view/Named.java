@@ -1,6 +1,6 @@
 package io.leveret.model.view;
 
-/** A view with a name. Lists can be filtered by it. */
+/** A view with a name, by which listings can be filtered. */
 public interface Named {
     String name();
 }

@@ -1,4 +1,4 @@
 package io.leveret.model.view;
 
-/** An object that only has a name, such as the answer for the cluster's name. */
+/** An object that has only a name, such as the response with the cluster name. */
 public record NamedView(String name) {}

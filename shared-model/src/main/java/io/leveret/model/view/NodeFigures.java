@@ -7,11 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures that a running node reports. All are absent for a node that is down.
+ * The statistics that a running node reports. All are absent for a node that is down.
  *
- * @param heapMax Leveret's addition, like {@code heapUsed}: a full heap raises the memory alarm below {@code memoryLimit}
- * @param isDiskHanging Leveret's addition: whether its disk does not answer
- * @param ioTimes the mean times of the disk; the HTTP API shows them beside the other figures
+ * @param heapMax Leveret extension, like {@code heapUsed}: a full heap raises the memory alarm even below
+ *     {@code memoryLimit}
+ * @param isDiskHanging Leveret extension: whether the node's disk is unresponsive
+ * @param ioTimes the mean disk latencies, which the HTTP API inlines among the other statistics
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeFigures(
@@ -50,6 +51,6 @@ public record NodeFigures(
         @JsonProperty("auth_mechanisms") @Nullable List<NamedFeature> authMechanisms,
         @Nullable List<Application> applications,
         @JsonProperty("io_times") @Nullable Map<String, Object> ioTimes) {
-    /** A part of the program. Monitoring tools find the version of a broker at the one that is named {@code rabbit}. */
+    /** An application entry. Monitoring tools read the broker version from the one named {@code rabbit}. */
     public record Application(String name, String description, String version) {}
 }

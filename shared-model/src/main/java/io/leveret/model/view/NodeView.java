@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type always {@code disc}
  * @param partitions running nodes that this node cannot reach
- * @param role Leveret's addition: null if it is not known
- * @param zone Leveret's addition: null if it has none
- * @param version Leveret's addition: its version
- * @param isRaftLeader Leveret's addition: whether it is the Raft leader of the metadata
- * @param isPaused Leveret's addition: whether it is paused, because it has no majority
- * @param leaders Leveret's addition: the number of queues that it leads
- * @param mirrors Leveret's addition: the number of queues that it mirrors
- * @param counters counters since the start of the node; the HTTP API shows them beside the figures
- * @param memory the use of memory in bytes, by purpose; the HTTP API shows it on request
+ * @param role Leveret extension: null if it is not known
+ * @param zone Leveret extension: null if it has none
+ * @param version Leveret extension: its version
+ * @param isRaftLeader Leveret extension: whether it is the Raft leader of the metadata
+ * @param isPaused Leveret extension: whether it is paused, because it has no majority
+ * @param leaders Leveret extension: the number of queues that it leads
+ * @param mirrors Leveret extension: the number of queues that it mirrors
+ * @param counters counters since the start of the node; the HTTP API inlines them among the statistics
+ * @param memory memory usage in bytes, by category; the HTTP API shows it on request
  * @param isDrained whether it is in maintenance
- * @param setAside Leveret's addition: the messages that it has set aside; null if that is not known
+ * @param setAside Leveret extension: the messages that it has set aside; null if that is not known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeView(

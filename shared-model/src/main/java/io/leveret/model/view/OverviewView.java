@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster at a glance, as the node that answers sees it.
+ * An overview of the cluster, as seen by the responding node.
  *
  * @param compatibleVersion the version of RabbitMQ that Leveret is compatible with; tools check it
  * @param churnRates the numbers of opened and closed connections and channels, and of declared, created and deleted
  *     queues
- * @param node the node that answered
+ * @param node the responding node
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record OverviewView(
@@ -46,6 +46,6 @@ public record OverviewView(
             @JsonProperty("messages_unacknowledged") long unacked,
             @JsonProperty("messages_unacknowledged_details") Rate unackedRate) {}
 
-    /** The numbers of objects by kind. */
+    /** The number of objects of each kind. */
     public record ObjectTotals(int connections, int channels, int exchanges, int queues, int consumers) {}
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A parameter of a vhost, such as a shovel's definition.
  *
- * @param author the user with whose rights it runs; only in an export. RabbitMQ's import ignores it
+ * @param author the user whose permissions it runs with; present only in exports. RabbitMQ's import ignores it
  */
 public record ParameterView(
         Object value,
@@ -24,6 +24,6 @@ public record ParameterView(
         this(value, vhost, component, name, author, null);
     }
 
-    /** An author from an external backend. {@code author} then has a text that an older release takes for no user. */
+    /** An author from an external backend. {@code author} then holds a value that matches no user in older releases. */
     public record ExternalAuthor(String name, String backend, List<String> tags, List<String> scopes) {}
 }

@@ -1,4 +1,4 @@
 package io.leveret.model.view;
 
-/** What a user may configure, write and read in a vhost, as regular expressions. */
+/** A user's configure, write and read permissions in a vhost, as regular expressions. */
 public record PermissionView(String user, String vhost, String configure, String write, String read) {}

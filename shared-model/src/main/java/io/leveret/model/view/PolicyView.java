@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A policy, or an operator policy.
  *
- * @param error Leveret's addition: why it does not apply where it should; absent when nothing is wrong
+ * @param error Leveret extension: why the policy does not apply as intended; absent if there is no problem
  */
 public record PolicyView(
         String vhost,

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of a queue, which its leader counts. All are absent when the queue has no leader, or when the request
- * switches statistics off.
+ * The statistics of a queue, collected by its leader. All are absent when the queue has no leader, or when the request
+ * disables statistics.
  *
  * @param deadLettering unacknowledged messages that are being dead-lettered at least once; absent when there are none
  */
@@ -44,7 +44,7 @@ public record QueueFigures(
         @JsonProperty("consumer_capacity") @Nullable Double consumerCapacity,
         @Nullable Long memory) {
 
-    /** Figures that have only the numbers of messages. */
+    /** Creates statistics that contain only the message counts. */
     public static QueueFigures of(OverviewView.QueueTotals totals) {
         return new QueueFigures(
                 totals.messages(),

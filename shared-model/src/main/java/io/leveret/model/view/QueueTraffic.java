@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /**
- * Where the messages of a queue come from and go to, as the open channels have counted them.
+ * The sources and destinations of a queue's messages, as counted by the open channels.
  *
  * @param incoming the publishes by exchange
- * @param deliveries what each channel has taken
+ * @param deliveries the deliveries by channel
  */
 public record QueueTraffic(List<ChannelView.Publishing> incoming, List<Deliveries> deliveries) {
     /** The counters of one channel for the queue. */

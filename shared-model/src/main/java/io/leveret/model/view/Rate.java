@@ -8,20 +8,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code …_details} object beside a counter.
+ * The {@code …_details} object that accompanies a counter.
  *
  * @param rate the current change per second
- * @param samples earlier values, if the client asked for them
+ * @param samples earlier values, if the client requested them
  */
 public record Rate(double rate, @Nullable Samples samples) {
-    /** The rate 0. */
     public static final Rate ZERO = new Rate(0.0);
 
     public Rate(double rate) {
         this(rate, null);
     }
 
-    /** The sum of both. It has samples when one of them has. */
+    /** Returns the sum of the two rates, with samples if either has them. */
     public Rate plus(Rate other) {
         Samples sum = samples == null || other.samples == null
                 ? (samples == null ? other.samples : samples)
@@ -29,13 +28,12 @@ public record Rate(double rate, @Nullable Samples samples) {
         return new Rate(rate + other.rate, sum);
     }
 
-    /** Reads the JSON form. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Rate fromJson(Map<String, Object> json) {
         return fromDetails(json);
     }
 
-    /** The JSON form, with the mean and the mean change of the samples, as RabbitMQ has it. */
+    /** Serializes to JSON in RabbitMQ's format, including the average and average rate of any samples. */
     @JsonValue
     public Map<String, Object> toJson() {
         if (samples == null) {
@@ -49,7 +47,7 @@ public record Rate(double rate, @Nullable Samples samples) {
         return json;
     }
 
-    /** The {@code …_details} object as it was read from JSON; the rate 0 when there is none. */
+    /** Converts a parsed {@code …_details} object, or returns a zero rate if there is none. */
     static Rate fromDetails(@Nullable Object details) {
         if (!(details instanceof Map<?, ?> map)) {
             return ZERO;

@@ -7,20 +7,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a queue, which Leveret adds to the view of a queue. The leader comes first, then the mirrors, the oldest
- * first.
+ * A replica of a queue, as a Leveret extension of the queue view. The leader is listed first, then the mirrors from
+ * oldest to newest.
  *
- * @param node the node that holds the copy
+ * @param node the node that holds the replica
  * @param role {@code leader} or {@code mirror}
- * @param state {@code leader}, {@code in sync}, {@code syncing}, {@code paused}, {@code lagging}, {@code not
- *     synchronised}, {@code down} (its node does not run) or {@code broken} (it takes no part after a fault)
- * @param isInSync whether confirms wait for this copy
- * @param isRunning whether the node runs
- * @param behind the number of messages that this copy lacks, which for the leader of an incomplete queue is an estimate; absent
- *     when unknown
- * @param sync the progress of a running or paused synchronisation; absent when there is none
- * @param downSince when the node went down, in milliseconds since 1970; absent when it runs
- * @param reason why the copy is broken, paused or lagging, or which messages damage on disk has taken from it; absent
+ * @param state {@code leader}, {@code in sync}, {@code syncing}, {@code paused}, {@code lagging},
+ *     {@code not synchronised}, {@code down} (its node is not running) or {@code broken} (out of service after a
+ *     failure)
+ * @param isInSync whether confirms wait for this replica
+ * @param isRunning whether the node is running
+ * @param behind the number of messages that this replica lacks, estimated for the leader of an incomplete queue; absent
+ *     if unknown
+ * @param sync the progress of a running or paused synchronisation; absent if there is none
+ * @param downSince when the node went down, in milliseconds since the epoch; absent while it is running
+ * @param reason why the replica is broken, paused or lagging, or which messages it lost to disk corruption; absent
  *     otherwise
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -38,7 +39,7 @@ public record ReplicaView(
     public static final String LEADER = "leader";
     public static final String MIRROR = "mirror";
 
-    /** This copy as a row of RabbitMQ's status of a quorum queue, without the positions in a Raft log. */
+    /** Returns this replica as a row of RabbitMQ's quorum queue status, without the Raft log positions. */
     public Map<String, String> asQuorumMember() {
         Map<String, String> row = new LinkedHashMap<>();
         row.put("Node Name", node);

@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copies of a queue, which Leveret adds to the view of a queue.
+ * The replication state of a queue, as a Leveret extension of the queue view.
  *
  * @param epoch the epoch of the current leader
- * @param isLeaderOpen whether the leader has read its messages and serves clients
+ * @param isLeaderOpen whether the leader has loaded its messages and serves clients
  * @param abandoned the number of replicas that may have messages which the leader lacks
- * @param messagesOn those of their nodes that are absent, if any: the queue is incomplete then
+ * @param messagesOn the absent nodes that hold abandoned replicas; if there are any, the queue is incomplete
  * @param safety the node's verdict; absent before release 1.1.0
- * @param replicas every copy, the leader first
+ * @param replicas all replicas, leader first
  */
 public record ReplicationView(
         long epoch,

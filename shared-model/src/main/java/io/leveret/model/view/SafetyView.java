@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A node's verdict on a queue. The values are words, so that a later release can add one.
+ * A node's safety verdict for a queue. The values are strings, so that later releases can add new ones.
  *
  * @param verdict a {@link Verdict}
  * @param reason a {@link SafetyReason}
- * @param ifLost the {@link Effect} of the loss of each running node, provided that a majority is left; a node without one is
- *     left out
- * @param needsSync whether a mirror stays without the backlog until an operator synchronises it
+ * @param ifLost the {@link Effect} of losing each running node, provided that a majority remains; nodes with no effect
+ *     are omitted
+ * @param needsSync whether a mirror will lack the backlog until an operator synchronises it
  */
 public record SafetyView(
         String verdict,
@@ -34,7 +34,7 @@ public record SafetyView(
                 .orElse(SafetyReason.NOT_REPORTED);
     }
 
-    /** An effect of a later release must not read as harmless. */
+    /** Returns the effect of losing a node. An unknown effect from a later release is treated as harmful. */
     public Effect effectOfLosing(String node) {
         String effectName = ifLost.getOrDefault(node, Effect.NONE.word());
         return Arrays.stream(Effect.values())

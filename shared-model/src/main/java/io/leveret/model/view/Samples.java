@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The values of a figure at regular times.
+ * The values of a metric, sampled at regular intervals.
  *
- * @param newestMillis the time of the first value, in milliseconds since 1970
- * @param everyMillis the time between two values
+ * @param newestMillis the time of the first value, in milliseconds since the epoch
+ * @param everyMillis the sampling interval
  * @param values at least one, the newest first
  */
 public record Samples(long newestMillis, long everyMillis, List<Long> values) {
@@ -21,13 +21,13 @@ public record Samples(long newestMillis, long everyMillis, List<Long> values) {
         return values.stream().mapToLong(Long::longValue).average().orElse(0);
     }
 
-    /** The growth per second between the oldest and the newest value. */
+    /** Returns the average change per second between the oldest and the newest value. */
     public double averageRate() {
         long millis = everyMillis * (values.size() - 1);
         return millis == 0 ? 0 : (values.get(0) - values.get(values.size() - 1)) * 1000.0 / millis;
     }
 
-    /** The sums. Both must have been asked for with the same {@link Window}. The clocks of two nodes may differ a little. */
+    /** Adds two series by index, ignoring clock skew between nodes. Both must use the same {@link Window}. */
     Samples plus(Samples other) {
         List<Long> sums = new ArrayList<>();
         for (int i = 0; i < Math.min(values.size(), other.values.size()); i++) {

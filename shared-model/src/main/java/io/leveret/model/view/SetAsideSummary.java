@@ -3,7 +3,7 @@ package io.leveret.model.view;
 import java.util.List;
 
 /**
- * What one node has set aside.
+ * A summary of the messages that one node has set aside.
  *
  * @param first the oldest entries, at most {@link #NAMED_MAX}
  */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of one queue that a node has set aside.
  *
- * @param vhost null if the queue is not known, as is {@code name}
+ * @param vhost null, like {@code name}, if the queue is unknown
  * @param since when they were set aside, in ISO 8601
  */
 public record SetAsideView(

@@ -5,21 +5,21 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shovel, with the fields that RabbitMQ gives, and some more.
+ * A shovel, with RabbitMQ's fields and some Leveret extensions.
  *
  * @param node the node that runs it; null when none does
- * @param timestamp when the state began, in UTC
+ * @param timestamp when the state last changed, in UTC
  * @param type {@code dynamic}, or {@code static} when it comes from the configuration of a node
  * @param state {@code starting}, {@code running}, {@code terminated} after a failure, or {@code paused}
- * @param blockedStatus {@code running}, or {@code blocked} while the target accepts no publishes; null when it does not
- *     run
- * @param reason Leveret's addition: why it does not run
- * @param moved Leveret's addition: the messages that this node has moved
- * @param movedAt Leveret's addition: when the last message was moved, in UTC
- * @param unroutable Leveret's addition: the messages that no queue of the target got
- * @param waiting Leveret's addition: for the link of a passive cluster, the messages that it has not moved yet
- * @param lagSeconds Leveret's addition: for such a link, how long ago it had moved everything
- * @param definedIn Leveret's addition: the file and the node of a static shovel; null for a dynamic one
+ * @param blockedStatus {@code running}, or {@code blocked} while the target accepts no publishes; null when it is not
+ *     running
+ * @param reason Leveret extension: why it is not running
+ * @param moved Leveret extension: the messages that this node has moved
+ * @param movedAt Leveret extension: when the last message was moved, in UTC
+ * @param unroutable Leveret extension: the messages that the target routed to no queue
+ * @param waiting Leveret extension: for the link of a passive cluster, the messages that it has not moved yet
+ * @param lagSeconds Leveret extension: for such a link, the time since it was last fully caught up
+ * @param definedIn Leveret extension: the file and the node of a static shovel; null for a dynamic one
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ShovelView(

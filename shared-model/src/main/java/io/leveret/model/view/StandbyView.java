@@ -6,16 +6,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A vhost that belongs to a pair of an active and a passive cluster.
+ * A vhost that is replicated between an active and a passive cluster.
  *
- * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks the publishers of an active one
- * @param source the other cluster, without user and password
+ * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks an active vhost's
+ *     publishers
+ * @param source the URIs of the other cluster, without user and password
  * @param link null unless the vhost is passive
- * @param queues only in the answer for one passive vhost
- * @param followers the passive clusters that are in contact, or were lately; null if the vhost is passive
- * @param warning says that the vhost is active in the other cluster, too
- * @param setAside messages that the link has set aside on the running nodes, and that wait for an operator; null if there are none
- * @param promoted true if an operator has promoted the vhost, rather than a switchover; otherwise null
+ * @param queues only in the response for a single passive vhost
+ * @param followers the passive clusters that are or were recently in contact; null if the vhost is passive
+ * @param warning set if the vhost is also active in the other cluster
+ * @param setAside the number of messages that the link has set aside on running nodes for an operator to review; null
+ *     if none
+ * @param promoted true if the vhost became active by a promotion rather than a switchover; otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record StandbyView(
@@ -39,13 +41,14 @@ public record StandbyView(
     /**
      * The replication link.
      *
-     * @param node runs it; null if no node reports it
-     * @param state {@code starting} until the copy is complete, {@code running}, or {@code terminated} while it fails
-     * @param lagMillis what was confirmed earlier is here, and what was acked earlier is gone; null while the copy is not complete
-     * @param waiting messages that are not copied yet; null when unknown
-     * @param moved messages that the node has copied
-     * @param switchover what a switchover that is under way waits for
-     * @param switchoverError why the last one has failed
+     * @param node the node that runs the link; null if no node reports it
+     * @param state {@code starting} until the copy is complete, {@code running}, or {@code terminated} while it is
+     *     failing
+     * @param lagMillis all confirms and acks older than this have been replicated; null until the copy is complete
+     * @param waiting the number of messages not yet copied; null if unknown
+     * @param moved the number of messages that the node has copied
+     * @param switchover what the switchover in progress is waiting for
+     * @param switchoverError why the last switchover failed
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Link(
@@ -62,7 +65,7 @@ public record StandbyView(
         public static final String TERMINATED = "terminated";
     }
 
-    /** The copy of one queue. @param messages in the active queue; null when unknown */
+    /** The passive copy of one queue. {@code messages} is the length of the active queue, or null if unknown. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Copy(
             String name,
@@ -72,10 +75,10 @@ public record StandbyView(
             @Nullable String reason) {}
 
     /**
-     * A passive cluster, as it has last reported to the active one.
+     * The latest status that a passive cluster reported to the active one.
      *
-     * @param name of the cluster; empty if it runs release 1.0.0
-     * @param state that of its {@link Link}, {@link #SILENT}, or {@code unknown} if it runs release 1.0.0
+     * @param name the cluster's name; empty if it runs release 1.0.0
+     * @param state the state of its {@link Link}, {@link #SILENT}, or {@code unknown} if it runs release 1.0.0
      * @param seenMillis the age of the report
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -96,7 +99,7 @@ public record StandbyView(
         return new StandbyView(vhost, role, source, link, queues, newFollowers, bothActiveWarning, setAside, promoted);
     }
 
-    /** A link that has no other reason names them. */
+    /** Returns a copy with the set-aside count, which also becomes the link's reason unless it has one. */
     public StandbyView withSetAside(long messages) {
         return messages == 0
                 ? this
@@ -104,7 +107,7 @@ public record StandbyView(
                         .withNotice(messages + (messages == 1 ? " message is" : " messages are") + " set aside");
     }
 
-    /** The notice becomes the reason of a link that has no other. */
+    /** Returns a copy with the notice as the link's reason, unless the link already has one. */
     public StandbyView withNotice(String notice) {
         Link updatedLink = link == null || link.reason != null
                 ? link

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One of the newest messages of a queue.
  *
- * @param id the same in every answer, and on every leader
+ * @param id stable across responses and leader changes
  * @param state {@code ready}, {@code unacked} or {@code gone}
  * @param content null if it is only on disk, and was not read
  */
@@ -21,7 +21,7 @@ public record TailedMessage(
     /**
      * The message as it was published.
      *
-     * @param payload its beginning, if it is cut
+     * @param payload the payload, which may be truncated
      * @param payloadEncoding {@code string} or {@code base64}
      */
     public record Content(

@@ -24,10 +24,10 @@ public record TimelineView(
         @Nullable Object before,
         @Nullable Object after,
         List<QueueSet> queues) {
-    /** The most entries in a response. */
+    /** Maximum number of entries in a response. */
     public static final int LAST_MAX = 1_000;
 
-    /** @param before the JSON of the entry, parsed; the same for {@code after} */
+    /** Converts an entry. {@code before} and {@code after} are the parsed JSON of the entry's object states. */
     public static TimelineView of(TimelineEntry entry, @Nullable Object before, @Nullable Object after) {
         String reason = entry.result().reason();
         return new TimelineView(
@@ -49,9 +49,9 @@ public record TimelineView(
     }
 
     /**
-     * Reads the parameter {@code last}.
+     * Parses the query parameter {@code last}.
      *
-     * @throws IllegalArgumentException with a sentence for the user
+     * @throws IllegalArgumentException with a user-facing message, if the value is invalid
      */
     public static int last(String text) {
         if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > LAST_MAX) {

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Inter-node ports of one node that another cannot use, all for the same reason.
+ * The inter-node ports of one node that another node cannot reach for the same reason.
  *
- * @param from the node that has tried
+ * @param from the node that attempted to connect
  */
 public record UnreachablePorts(String from, String to, String host, List<Port> ports, String reason) {
-    /** @param protocol {@code link}, {@code Raft}, {@code Hazelcast} or {@code control API} */
+    /** One port. {@code protocol} is {@code link}, {@code Raft}, {@code Hazelcast} or {@code control API}. */
     public record Port(String protocol, int port) {}
 
-    /** One line for the log and for cluster_status. */
+    /** Returns a one-line description for the log and for cluster_status. */
     public String describe() {
         return from + " cannot reach " + to + " at " + host + (ports.size() == 1 ? ", port " : ", ports ")
                 + ports.stream()

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 
-/** A user with the password's hash, so that a user can be exported to another cluster. */
+/** A user, including the password hash so that it can be exported to another cluster. */
 public record UserView(
         String name,
         @JsonProperty("password_hash") String passwordHash,

@@ -2,38 +2,38 @@ package io.leveret.model.view;
 
 import java.util.Locale;
 
-/** The safety of a queue, whichever node is lost. The worst comes first. */
+/** How safe a queue is against the loss of any node, ordered from worst to best. */
 public enum Verdict {
-    /** The queue has no leader now. */
+    /** The queue currently has no leader. */
     DOWN,
-    /** The cluster, or the node of the leader, serves nobody now. */
+    /** The cluster or the leader's node is currently not serving clients. */
     PAUSED,
-    /** The queue delivers, but confirms no publish now. */
+    /** The queue delivers messages, but currently confirms no publishes. */
     BLOCKED,
     /** The queue works, but older messages may be only on an absent node. */
     INCOMPLETE,
-    /** The queue has mirrors, but the loss of a node or a zone costs messages or makes it unavailable. */
+    /** The queue has mirrors, but the loss of a node or a zone would lose messages or make it unavailable. */
     AT_RISK,
     /** The queue has no mirror. */
     ONE_COPY,
-    /** The node that responded runs a release that gives no verdict. */
+    /** The responding node runs an older release that reports no verdict. */
     UNKNOWN,
-    /** The queue ends with its client anyway, so it needs no mirror. */
+    /** The queue does not outlive its client, so it needs no mirror. */
     TEMPORARY,
     /** The queue survives the loss of any one node or zone without losing a message. */
     SAFE;
 
-    /** Whether clients suffer now, and not only after a further loss. */
+    /** Returns whether clients are already affected, rather than merely at risk. */
     public boolean isOutage() {
         return compareTo(INCOMPLETE) <= 0;
     }
 
-    /** Whether an operator has nothing to do. */
+    /** Returns whether no operator action is needed. */
     public boolean isFine() {
         return compareTo(TEMPORARY) >= 0;
     }
 
-    /** Its name in JSON and URLs. */
+    /** Returns the name used in JSON and URLs. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

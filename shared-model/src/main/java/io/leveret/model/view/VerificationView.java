@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of the comparison of a passive vhost with the active one.
+ * One step in the comparison of a passive vhost with the active one.
  *
- * @param queues those that this step has finished
- * @param current the queue with which the next step goes on, and its figures so far
- * @param total about how many queues there are
- * @param cursor for the next step; null after the last
+ * @param queues the queues completed in this step
+ * @param current the queue with which the next step continues, and its counts so far
+ * @param total the approximate number of queues
+ * @param cursor the position for the next step; null after the last step
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record VerificationView(
@@ -41,7 +41,7 @@ public record VerificationView(
      * The result for one queue.
      *
      * @param compared messages whose checksums were compared
-     * @param different those of them with other contents
+     * @param different compared messages whose contents differ
      * @param missing messages that only the active queue has
      * @param extra messages that only the copy has
      * @param skipped messages that left the queue before they could be compared

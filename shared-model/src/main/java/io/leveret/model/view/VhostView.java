@@ -32,7 +32,7 @@ public record VhostView(
         @JsonProperty("message_stats") @Nullable MessageStats messageStats)
         implements Named {
 
-    /** Repeats three fields, because some clients read them here. The type is absent unless it was set. */
+    /** Duplicates three fields for clients that expect them in {@code metadata}. The type is absent unless set. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Metadata(
             String description,

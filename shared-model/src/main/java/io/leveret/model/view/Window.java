@@ -4,13 +4,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The times for which a client wants {@link Samples}.
+ * The time range and interval for which a client requests {@link Samples}.
  *
  * @param ageSeconds the age of the oldest sample
- * @param everySeconds the time between two samples
+ * @param everySeconds the sampling interval
  */
 public record Window(int ageSeconds, int everySeconds) {
-    /** RabbitMQ's pages ask for at most 60. */
+    /** Maximum number of samples. RabbitMQ's management UI requests at most 60. */
     private static final int MAX_SAMPLES = 1_000;
 
     public Window {
@@ -20,17 +20,17 @@ public record Window(int ageSeconds, int everySeconds) {
         }
     }
 
-    /** The number of samples of each figure. */
+    /** Returns the number of samples per metric. */
     public int samples() {
         return ageSeconds / everySeconds + 1;
     }
 
-    /** The figures that have windows of their own in the HTTP API. */
+    /** The groups of metrics that have separate window parameters in the HTTP API. */
     public enum Figures {
-        /** Numbers of messages in queues. */
+        /** Queue lengths. */
         LENGTHS("lengths"),
         MESSAGE_RATES("msg_rates"),
-        /** Bytes of connections. */
+        /** Bytes sent and received by connections. */
         DATA_RATES("data_rates"),
         NODES("node_stats");
 
@@ -45,16 +45,16 @@ public record Window(int ageSeconds, int everySeconds) {
             return prefix + "_age";
         }
 
-        /** The query parameter for the time between two samples, in seconds. */
+        /** The query parameter for the sampling interval, in seconds. */
         public String interval() {
             return prefix + "_incr";
         }
     }
 
     /**
-     * The window in a query; null when it does not have both parameters.
+     * Parses the window from query parameters. Returns null unless both are present.
      *
-     * @throws IllegalArgumentException if one is not a whole number, or out of range
+     * @throws IllegalArgumentException if a parameter is not an integer or is out of range
      */
     public static @Nullable Window in(Map<String, String> query, Figures group) {
         String age = query.get(group.age());

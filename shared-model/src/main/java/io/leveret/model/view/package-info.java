@@ -1,4 +1,4 @@
-/** The answers of the HTTP API. Only these classes contain the JSON names of RabbitMQ. */
+/** The responses of the HTTP API. Only these classes contain RabbitMQ's JSON field names. */
 @NullMarked
 package io.leveret.model.view;
 

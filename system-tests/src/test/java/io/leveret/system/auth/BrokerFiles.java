@@ -85,7 +85,7 @@ public final class BrokerFiles {
         definitions.computeIfAbsent(section, key -> new LinkedHashSet<>()).add(entry);
     }
 
-    /** Writes the files under their usual names into a new folder, and returns it. */
+    /** Writes the files under their usual names into a new directory, and returns it. */
     public Path write() throws IOException {
         Path directory = Files.createTempDirectory(
                 Files.createDirectories(BrokerCluster.HOME.resolve("system-tests/target/clusters")), "files-");

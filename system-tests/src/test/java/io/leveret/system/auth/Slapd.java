@@ -61,7 +61,7 @@ public final class Slapd implements AutoCloseable {
     /**
      * As {@link #start}, with StartTLS, and LDAPS on {@link #tlsPort}.
      *
-     * @param certificates the folder of {@link io.leveret.system.harness.Certificates}
+     * @param certificates the directory of {@link io.leveret.system.harness.Certificates}
      */
     public static Slapd startWithTls(Path certificates) throws Exception {
         return new Slapd(

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * processes. Those called {@code client} send work, and the others do it. A process that ends is started again, as
  * supervisors do, because some frameworks give up when they lose their connection.
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 final class Application {
     private static final Path SOURCES = BrokerCluster.HOME.resolve("system-tests/src/test/applications");

@@ -168,7 +168,7 @@ enum ForeignSuite {
                 "--reporter-option",
                 "output=" + report));
         command.addAll(List.of(options));
-        // In the folder of the output, because servicebus leaves a file where it runs.
+        // In the directory of the output, because servicebus leaves a file where it runs.
         ProcessBuilder tests = new ProcessBuilder(command).directory(directory.toFile());
         String url = "amqp://guest:guest@localhost:5672";
         tests.environment().putAll(Map.of("URL", url, "RABBITMQ_URL", url));

@@ -47,7 +47,7 @@ public final class AccessProbe {
         this.contexts = contexts;
     }
 
-    /** @param arguments the folder of the certificates */
+    /** @param arguments the directory of the certificates */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         Map<String, SSLContext> contexts = Map.of(

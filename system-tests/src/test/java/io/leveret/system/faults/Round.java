@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-/** One fault, with the queues and clients that see it. One thread. */
+/** One fault, with the queues and clients that see it. Not thread-safe. */
 final class Round {
     private static final int QUEUES = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(120);

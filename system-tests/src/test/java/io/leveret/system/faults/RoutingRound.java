@@ -19,7 +19,9 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import tools.jackson.databind.JsonNode;
 
-/** Runs the applications through one fault, and checks what they received. It expects an empty vhost. One thread. */
+/**
+ * Runs the applications through one fault, and checks what they received. It expects an empty vhost. Not thread-safe.
+ */
 final class RoutingRound {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /** After one timeout the round has failed, and only needs to count its losses. */

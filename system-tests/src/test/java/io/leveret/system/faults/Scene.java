@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster while a fault strikes it. It writes down what was done, and when. One thread. */
+/** A cluster while a fault strikes it. It writes down what was done, and when. Not thread-safe. */
 final class Scene {
     static final int NODES = 3;
 

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A lab with a cluster, which consecutive rounds of a fault test reuse. One thread. */
+/** A lab with a cluster, which consecutive rounds of a fault test reuse. Not thread-safe. */
 final class Testbed {
     private @Nullable Broker running;
     private @Nullable Lab lab;

@@ -55,7 +55,7 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
         }
     }
 
-    /** Makes a new folder for data and logs, whose name begins with the given one. No process outlives the JVM. */
+    /** Makes a new directory for data and logs, whose name begins with the given one. No process outlives the JVM. */
     public BrokerCluster(String name) throws IOException {
         directory = Files.createDirectories(HOME.resolve("system-tests/target/clusters")
                 .resolve(name + "-" + ProcessHandle.current().pid() + "-" + System.nanoTime()));
@@ -158,12 +158,12 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
         return factory.newConnection();
     }
 
-    /** The folder of the logs. */
+    /** The directory of the logs. */
     public Path directory() {
         return directory;
     }
 
-    /** The folder of the node's data. */
+    /** The directory of the node's data. */
     public Path data(int node) {
         return directory.resolve("rabbit" + node);
     }
@@ -179,7 +179,7 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
         processes.put(name, builder.start());
     }
 
-    /** The end of a log, for a report that is read without the folder. */
+    /** The end of a log, for a report that is read without the directory. */
     public static String lastLines(Path log) {
         try {
             List<String> lines = Files.readAllLines(log);

@@ -46,7 +46,7 @@ public final class Certificates {
         Files.writeString(directory.resolve(name + ".key"), bundle.getPrivateKeyPEM());
     }
 
-    /** Replaces each $ with the folder of the files. */
+    /** Replaces each $ with the directory of the files. */
     public String in(String text) {
         return text.replace("$", directory.toString());
     }

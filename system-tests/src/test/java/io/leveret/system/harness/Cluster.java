@@ -43,7 +43,7 @@ public final class Cluster extends BrokerCluster {
     /** A setting for the name of the first node, for tools that know no other. */
     public static final String FIRST_NAME = "LEVERET_NODE_NAME";
 
-    /** A setting for a folder with RabbitMQ's files. The admin reads them, too. */
+    /** A setting for a directory with RabbitMQ's files. The admin reads them, too. */
     public static final String CONFIG_DIR = "LEVERET_CONFIG_DIR";
 
     private static @Nullable Cluster shared;
@@ -163,7 +163,7 @@ public final class Cluster extends BrokerCluster {
         return started(cluster);
     }
 
-    /** Nodes in the lab that the caller launches. There is no admin, and the data is in plain folders. */
+    /** Nodes in the lab that the caller launches. There is no admin, and the data is in plain directories. */
     public static Cluster unstarted(String name, int count, Map<String, String> settings, Lab lab)
             throws IOException, InterruptedException {
         return new Cluster(name, count, settings, lab);
@@ -281,12 +281,12 @@ public final class Cluster extends BrokerCluster {
         launch(node, Map.of("LEVERET_INITIAL_MEMBERS", members(node)));
     }
 
-    /** Starts a node whose settings name no other one. With an empty data folder it founds a cluster. */
+    /** Starts a node whose settings name no other one. With an empty data directory it founds a cluster. */
     public void launchAlone(int node) throws IOException {
         launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node)));
     }
 
-    /** Starts a node that joins the other one if its data folder is empty. */
+    /** Starts a node that joins the other one if its data directory is empty. */
     public void launchJoining(int node, int other) throws IOException {
         String control = host(other) + ":" + controlPort(other);
         launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node), "LEVERET_JOIN", control));

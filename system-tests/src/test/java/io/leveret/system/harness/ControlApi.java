@@ -11,7 +11,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
-/** Asks one chosen node through its control API, where the admin would ask any. Any thread. */
+/** Asks one chosen node through its control API, where the admin would ask any. Thread-safe. */
 public final class ControlApi {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 

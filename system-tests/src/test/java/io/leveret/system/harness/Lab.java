@@ -108,7 +108,7 @@ public final class Lab implements AutoCloseable {
         }
     }
 
-    /** Gives the node a disk of its own at this folder, which must exist. */
+    /** Gives the node a disk of its own at this directory, which must exist. */
     void mountDisk(Path directory) throws IOException, InterruptedException {
         run("truncate", "-s", DISK_MEGABYTES + "M", image(directory));
         run("mkfs.ext4", "-q", image(directory));

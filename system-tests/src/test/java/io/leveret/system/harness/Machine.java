@@ -27,7 +27,7 @@ public final class Machine implements AutoCloseable {
     private final Path directory;
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
 
-    /** @param name begins the name of its folder for logs and data */
+    /** @param name begins the name of its directory for logs and data */
     public Machine(String name) throws Exception {
         Requirement.met(
                 "root and ip are needed for network namespaces",

@@ -12,8 +12,8 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /**
- * The packaged node and admin of a checkout, made ready for fast starts, because starts take most of the time of these tests.
- * Each is unpacked once, and the node of this checkout gets its archive of classes. Any thread.
+ * The packaged node and admin of a checkout, made ready for fast starts, because starts take most of the time of these
+ * tests. Each is unpacked once, and the node of this checkout gets its archive of classes. Thread-safe.
  */
 public final class Programs {
     private static final Map<Path, Object> LOCKS = new ConcurrentHashMap<>();

@@ -38,10 +38,10 @@ public final class RabbitMqCluster extends BrokerCluster {
     private final int count;
     private final List<Ports> ports;
     private final String settings;
-    /** The folder of a conda-forge environment; null for Debian's programs. */
+    /** The directory of a conda-forge environment; null for Debian's programs. */
     private final @Nullable Path home;
 
-    /** A folder with advanced.config and enabled_plugins; null for the usual ones. */
+    /** A directory with advanced.config and enabled_plugins; null for the usual ones. */
     private @Nullable Path files;
 
     private record Ports(int amqp, int http, int epmd, int distribution, int amqps, int https) {}
@@ -93,7 +93,7 @@ public final class RabbitMqCluster extends BrokerCluster {
         return start(new RabbitMqCluster(freePorts(count), settings));
     }
 
-    /** Starts one node on loopback, with the rabbitmq.conf, advanced.config and enabled_plugins of this folder. */
+    /** Starts one node on loopback, with the rabbitmq.conf, advanced.config and enabled_plugins of this directory. */
     public static RabbitMqCluster startFrom(Path files) throws IOException, InterruptedException {
         List<Ports> ports = freePorts(1);
         String loopback = """

@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
-/** Asks each node five times a second whether it is ready, and for which cluster, to find a second one. Any thread. */
+/** Asks each node five times a second whether it is ready, and for which cluster, to find a second one. Thread-safe. */
 final class ClusterWatch implements AutoCloseable {
     private static final long LOOK_MILLIS = 200;
     /** So long a node may go on serving a cluster of its own after a former peer can reach it. */
@@ -20,7 +20,7 @@ final class ClusterWatch implements AutoCloseable {
 
     /** Why a node may serve another cluster. */
     enum Excuse {
-        /** Neither its folder nor its settings know the cluster. This ends when a former peer reaches it. */
+        /** Neither its directory nor its settings know the cluster. This ends when a former peer reaches it. */
         CANNOT_KNOW,
         /** The operator has taken it out of the cluster. */
         ORDERED

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Reads data folders as plain bytes, so that no judgement on them depends on the code under test. */
+/** Reads data directories as plain bytes, so that no judgement on them depends on the code under test. */
 final class Directories {
     private static final String PUBLISHER = "publisher";
     /** What {@code History.Publish.body} gives for the queues of {@link RoundQueues}. */
@@ -25,7 +25,7 @@ final class Directories {
 
     private Directories() {}
 
-    /** The bodies of all messages in the folder. A node may be writing to it. */
+    /** The bodies of all messages in the directory. A node may be writing to it. */
     static Set<String> bodies(Path directory) throws IOException {
         while (true) {
             try {
@@ -52,7 +52,7 @@ final class Directories {
         }
     }
 
-    /** The checksum of each file, by its path in the folder. */
+    /** The checksum of each file, by its path in the directory. */
     static Map<Path, Long> checksums(Path directory) throws IOException {
         Map<Path, Long> sums = new TreeMap<>();
         for (Path file : files(directory)) {

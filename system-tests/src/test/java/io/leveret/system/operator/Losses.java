@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
-/** Tells the messages that the operator has destroyed from those that the cluster has lost. One thread. */
+/** Tells the messages that the operator has destroyed from those that the cluster has lost. Not thread-safe. */
 final class Losses {
     private final History history;
     private final IntPredicate wasApart;

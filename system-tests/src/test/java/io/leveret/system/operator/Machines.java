@@ -19,15 +19,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes and the network of three nodes, which an operator and a {@link Mishap} change at the same time. It writes
- * down each step with the time of day, as the logs have it. Any thread.
+ * The processes and the network of three nodes, which an operator and a {@link Mishap} change at the same time. It
+ * writes down each step with the time of day, as the logs have it. Thread-safe.
  */
 final class Machines implements AutoCloseable {
     static final List<Integer> NODES = List.of(1, 2, 3);
 
     private static final Map<String, String> SETTINGS = Map.of("LEVERET_DISK_FREE_LIMIT", "20MB");
 
-    /** How nodes with an empty data folder find their cluster. */
+    /** How nodes with an empty data directory find their cluster. */
     enum Formation {
         /** The first node has no settings for that, and the others have {@code LEVERET_JOIN}. */
         JOIN,
@@ -87,7 +87,7 @@ final class Machines implements AutoCloseable {
         return all;
     }
 
-    /** Whether {@link #start} on an empty folder founds a cluster. */
+    /** Whether {@link #start} on an empty directory founds a cluster. */
     boolean isFounder(int node) {
         return formation == Formation.JOIN && node == 1;
     }
@@ -168,7 +168,7 @@ final class Machines implements AutoCloseable {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Copies the data folder as it is at one instant. */
+    /** Copies the data directory as it is at one instant. */
     synchronized void snapshot(int node, Path to) throws Exception {
         says("take a snapshot of the disk of rabbit" + node);
         boolean isRunning = cluster.isRunning(node);

@@ -6,8 +6,8 @@ import io.leveret.system.operator.RoundQueues.Kind;
 import java.util.concurrent.Callable;
 
 /**
- * Takes a node out of its cluster and brings it back with leveretctl. Like an operator, it repeats the commands that a kill or a
- * partition has interrupted. One thread.
+ * Takes a node out of its cluster and brings it back with leveretctl. Like an operator, it repeats the commands that a
+ * kill or a partition has interrupted. Not thread-safe.
  */
 final class OperatorCommands {
     private final OperatorScene scene;

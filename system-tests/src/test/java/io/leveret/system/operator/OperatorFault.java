@@ -47,7 +47,7 @@ enum OperatorFault {
             scene.restartOn(node, snapshot);
         }
     },
-    /** Both nodes must refuse to start, and leave the folders as they are. */
+    /** Both nodes must refuse to start, and leave the directories as they are. */
     SWAPPED_DISKS(6) {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
@@ -66,7 +66,7 @@ enum OperatorFault {
             scene.start(other);
         }
     },
-    /** The node becomes a full member on a wrong, empty folder. The operator may even delete its emptied queue. */
+    /** The node becomes a full member on a wrong, empty directory. The operator may even delete its emptied queue. */
     EMPTY_DIRECTORY(5) {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {
@@ -82,7 +82,9 @@ enum OperatorFault {
             scene.restartOn(node, right);
         }
     },
-    /** The folder is that of a cluster of one, with the same node name and secret. Its messages must be saved, too. */
+    /**
+     * The directory is that of a cluster of one, with the same node name and secret. Its messages must be saved, too.
+     */
     FOREIGN_DIRECTORY(5) {
         @Override
         void strike(OperatorScene scene, int node) throws Exception {

@@ -25,7 +25,10 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 import tools.jackson.databind.JsonNode;
 
-/** One {@link OperatorFault} under load, and the checks after it. It leaves the cluster empty if all is good. One thread. */
+/**
+ * One {@link OperatorFault} under load, and the checks after it. It leaves the cluster empty if all is good. Not
+ * thread-safe.
+ */
 final class OperatorRound {
     private static final int TICK_MILLIS = 250;
 

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster while an {@link OperatorFault} strikes it: the steps that the operator can take. One thread. */
+/** A cluster while an {@link OperatorFault} strikes it: the steps that the operator can take. Not thread-safe. */
 final class OperatorScene {
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("operator.patience", 150));
     private static final long LOOK_MILLIS = 150;
@@ -40,7 +40,7 @@ final class OperatorScene {
     private final RoundQueues queues;
     private final History history = new History();
     private final Losses losses;
-    /** Folders that no node uses now, and that one will get back. */
+    /** Directories that no node uses now, and that one will get back. */
     private final List<Path> spares = new ArrayList<>();
 
     private final List<String> deletedQueues = new ArrayList<>();
@@ -173,7 +173,9 @@ final class OperatorScene {
         machines.start(node);
     }
 
-    /** Starts a node that has no folder. A first node may be cut off meanwhile, so that it confirms messages alone. */
+    /**
+     * Starts a node that has no directory. A first node may be cut off meanwhile, so that it confirms messages alone.
+     */
     void startEmpty(int node) throws Exception {
         if (!machines.isFounder(node)) {
             start(node);
@@ -270,7 +272,7 @@ final class OperatorScene {
         });
     }
 
-    /** Deletes a queue while the node's right folder is away. Only the messages in that folder must come back. */
+    /** Deletes a queue while the node's right directory is away. Only the messages in that directory must come back. */
     void deleteQueue(Kind kind, int node) throws Exception {
         String queue = queues.name(kind, node);
         machines.says("delete the queue " + queue);
@@ -316,7 +318,10 @@ final class OperatorScene {
         }
     }
 
-    /** Brings the messages of the node's former cluster to where they outlive its folder: to mirrors, or to a consumer. */
+    /**
+     * Brings the messages of the node's former cluster to where they outlive its directory: to mirrors, or to a
+     * consumer.
+     */
     void saveForeignMessages(int node) throws Exception {
         mishap.finish();
         for (int each : Machines.NODES) {
@@ -347,14 +352,14 @@ final class OperatorScene {
         return copy;
     }
 
-    /** Takes the folder from a node that is down, and returns where it is now. */
+    /** Takes the directory from a node that is down, and returns where it is now. */
     Path takeDirectory(int node, String purpose) throws IOException {
         machines.says("take the folder of rabbit" + node + " away (" + purpose + ")");
         // A node that is killed early in its start has not made one yet.
         return Files.move(Files.createDirectories(cluster.data(node)), spare(node, purpose));
     }
 
-    /** Stops the node, destroys its folder, and starts it on this one. */
+    /** Stops the node, destroys its directory, and starts it on this one. */
     void restartOn(int node, Path directory) throws Exception {
         stop(node);
         watch.endExcuse(node);
@@ -382,7 +387,10 @@ final class OperatorScene {
         Directories.delete(directory);
     }
 
-    /** Excuses the messages that are in this folder, or were in a queue that the operator has deleted, and on no other disk. */
+    /**
+     * Excuses the messages that are in this directory, or were in a queue that the operator has deleted, and on no
+     * other disk.
+     */
     void noteDestruction(Path directory) throws IOException {
         noteSecondCopies();
         Set<String> only = Directories.bodies(directory);

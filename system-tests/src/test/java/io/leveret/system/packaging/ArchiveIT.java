@@ -104,7 +104,7 @@ class ArchiveIT {
         machine.shell("tar -xzf leveret.tar.gz; mv leveret-* " + directory);
     }
 
-    /** The links of all pages below a folder that lead to no file in it. */
+    /** The links of all pages below a directory that lead to no file in it. */
     private static List<String> deadLinks(String directory) throws IOException {
         Path top = machine.home().resolve(directory);
         List<String> dead = new ArrayList<>();

@@ -209,7 +209,7 @@ class ContainersIT {
         engine.tell("three nodes by join_cluster");
     }
 
-    /** Copies a folder, and changes the name of the image and nothing else. */
+    /** Copies a directory, and changes the name of the image and nothing else. */
     private ComposeProject writtenForRabbitMq(String name) throws Exception {
         engine.run(Map.of(), "cp", "-r", "src/test/docker/rabbitmq/" + name, directory.toString());
         Path file = directory.resolve(name).resolve("docker-compose.yml");

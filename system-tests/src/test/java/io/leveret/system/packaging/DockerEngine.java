@@ -63,7 +63,7 @@ final class DockerEngine implements AutoCloseable {
                 "/bin/sh",
                 "-c",
                 "PATH=$PATH:/usr/sbin:/sbin; [ $(id -u) = 0 ] && type dockerd docker docker-compose debootstrap iptables ip");
-        // The path must be short, because the folder contains a socket.
+        // The path must be short, because the directory contains a socket.
         Path directory = Files.createTempDirectory(
                 Files.createDirectories(Cluster.HOME.resolve("system-tests/target/docker")), "");
         Process process = new ProcessBuilder(SCRIPTS.resolve("engine").toString(), directory.toString())

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Two processes that wait for the same data folder. The one that has it is the node rabbit1@leveret. */
+/** Two processes that wait for the same data directory. The one that has it is the node rabbit1@leveret. */
 final class StandbyPair extends BrokerCluster {
     static final int PROCESSES = 2;
     private static final int PORTS = 5;

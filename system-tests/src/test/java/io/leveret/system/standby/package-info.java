@@ -1,2 +1,2 @@
-/** A standby process that takes over the data folder of a node. */
+/** A standby process that takes over the data directory of a node. */
 package io.leveret.system.standby;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What clients did and saw while something broke, and the judgement on it. The value of a message is the name of the
- * channel that published it and its number on that channel. Times are those of {@link System#nanoTime}. Any thread.
+ * channel that published it and its number on that channel. Times are those of {@link System#nanoTime}. Thread-safe.
  */
 public final class History {
     /** An ack this long before the last confirmed publish before the fault has reached the mirrors, too. */

@@ -8,7 +8,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A controller of the HTTP API: everything under /api, JSON only. */
+/** Marks a controller of the HTTP API, which is mapped under /api and produces JSON. */
 @RestController
 @RequestMapping(path = "/api", produces = MediaType.APPLICATION_JSON_VALUE)
 @Retention(RetentionPolicy.RUNTIME)

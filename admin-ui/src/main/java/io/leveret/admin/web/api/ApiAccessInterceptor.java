@@ -29,8 +29,8 @@ import org.springframework.web.servlet.HandlerMapping;
 /**
  * Authenticates every request to the HTTP API, and checks the user's tags and access to the vhost.
  *
- * <p>This happens after the handler is chosen. Clients of this API expect 404 for an unknown path and 405 for a wrong
- * method, also without a login. A denied request gets 401, and a change that comes from another web site gets 403.
+ * <p>It runs after the handler is selected, because clients expect 404 for an unknown path and 405 for a wrong method
+ * even without credentials. A denied request gets 401, and a cross-site change gets 403.
  */
 @Component
 public class ApiAccessInterceptor implements HandlerInterceptor {
@@ -155,7 +155,7 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 : method.getBeanType().getAnnotation(RequiresTag.class);
     }
 
-    /** Status 401 with this reason. */
+    /** Creates a 401 error with the given reason. */
     public static ApiException denied(String reason) {
         return new ApiException(401, "not_authorised", reason);
     }

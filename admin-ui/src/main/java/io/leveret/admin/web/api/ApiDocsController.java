@@ -13,7 +13,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** Describes the HTTP API for people and in OpenAPI, and redirects from the addresses of RabbitMQ's page. */
+/** Serves the HTTP API's documentation as HTML and OpenAPI, and redirects RabbitMQ's documentation URLs to it. */
 @Controller
 class ApiDocsController {
     private static final String PAGE = "/api/index.html";

@@ -20,7 +20,7 @@ import org.springframework.web.multipart.MaxUploadSizeExceededException;
 import org.springframework.web.multipart.MultipartException;
 
 /**
- * Turns every exception of the HTTP API into a status and {@code {"error":…,"reason":…}}. {@code PageErrorHandler} serves
+ * Maps HTTP API exceptions to a status and {@code {"error":…,"reason":…}}. {@code PageErrorHandler} does the same for
  * pages.
  */
 @RestControllerAdvice(annotations = Api.class)

@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A request to the HTTP API that the admin itself refuses. */
+/** Thrown when the admin itself, rather than a node, rejects an HTTP API request. */
 public final class ApiException extends RuntimeException {
     private final int status;
     private final String error;
     private final transient Object reason;
     private final transient Map<String, String> headers = new LinkedHashMap<>();
 
-    /** @param reason a sentence, or a list of words where RabbitMQ answers with one */
+    /** @param reason a message, or a list of terms where RabbitMQ responds with a list */
     public ApiException(int status, String error, Object reason) {
         super(reason.toString());
         this.status = status;
@@ -27,12 +27,12 @@ public final class ApiException extends RuntimeException {
         return new ApiException(404, "Object Not Found", "Not Found");
     }
 
-    /** The value, or a 404 when there is none. */
+    /** Returns the value, or throws a 404 error if it is absent. */
     public static <T> T orNotFound(Optional<T> value) {
         return value.orElseThrow(ApiException::notFound);
     }
 
-    /** Adds a header to the answer. */
+    /** Adds a response header. */
     public ApiException withHeader(String name, String value) {
         headers.put(name, value);
         return this;

@@ -6,11 +6,11 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
-/** Builds the answers of the HTTP API to changes. */
+/** Builds the HTTP API's responses to mutations. */
 public final class ApiResponses {
     private ApiResponses() {}
 
-    /** Passes on the node's status, location and body. */
+    /** Forwards the node's status, location and body. */
     public static ResponseEntity<Object> of(CommandResponse nodeResponse) {
         ResponseEntity.BodyBuilder response = ResponseEntity.status(nodeResponse.status());
         String location = nodeResponse.location();

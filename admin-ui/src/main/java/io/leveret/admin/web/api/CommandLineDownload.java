@@ -9,8 +9,8 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 
 /**
- * Offers the script {@code rabbitmqadmin} under the address where users of RabbitMQ download theirs. It needs no login,
- * because scripts fetch it before they have a user.
+ * Serves the {@code rabbitmqadmin} script at the same URL as RabbitMQ. It requires no login, because setup scripts
+ * download it before they have created a user.
  */
 @Controller
 class CommandLineDownload {

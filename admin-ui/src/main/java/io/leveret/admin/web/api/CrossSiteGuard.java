@@ -5,9 +5,9 @@ import java.util.Set;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Refuses changes that come from a web page of another site. A browser that knows a password for the HTTP API adds it
- * to every request, also to a form that another site makes it send. Browsers name the origin of a request in headers.
- * Programs such as curl send no such header and are always accepted.
+ * Rejects cross-site changes. A browser that has cached a password for the HTTP API adds it to every request, including
+ * forms submitted by other sites. Browsers report a request's origin in headers. Programs such as curl do not, and are
+ * always accepted.
  */
 final class CrossSiteGuard {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");

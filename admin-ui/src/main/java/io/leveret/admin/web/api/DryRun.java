@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.springframework.http.HttpMethod;
 import org.springframework.web.method.HandlerMethod;
 
-/** The parameter {@code dry-run}: a request that has it changes nothing. */
+/** Handles the {@code dry-run} parameter. A request with this parameter never changes anything. */
 public final class DryRun {
     private DryRun() {}
 

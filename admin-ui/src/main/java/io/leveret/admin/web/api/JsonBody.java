@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.util.RawValue;
 
-/** The body of a request, read by {@link LenientJson}. Errors have the texts that clients know from RabbitMQ. */
+/** A request body, parsed by {@link LenientJson}. The error messages match RabbitMQ's. */
 public final class JsonBody {
-    /** These take about 100 MB at most. */
+    /** Limits the parsed body to about 100 MB. */
     private static final int MAX_VALUES = 1_000_000;
 
     private final Map<String, Object> fields;
@@ -24,15 +24,15 @@ public final class JsonBody {
         this.fields = fields;
     }
 
-    /** Reads an object. An empty body and {@code null} become an object without fields. */
+    /** Parses a JSON object. An empty body or {@code null} is treated as an empty object. */
     public static JsonBody of(byte @Nullable [] body) {
         return parse(body, "not_json", null);
     }
 
     /**
-     * Reads a large object that is only passed on. The elements of its lists stay texts, which take far less memory.
+     * Parses a large object that is only forwarded. List elements are kept as raw JSON, which takes far less memory.
      *
-     * @param errorPrefix the beginning of the error's reason when the body is not JSON
+     * @param errorPrefix the prefix of the error reason if the body is not valid JSON
      */
     public static JsonBody withRawElements(byte @Nullable [] body, String errorPrefix) {
         return parse(body, errorPrefix, element -> new RawValue(Json.serialize(element)));
@@ -66,8 +66,8 @@ public final class JsonBody {
     }
 
     /**
-     * Refuses the body when some of these keys are missing or null. A script that has not found a value often sends null,
-     * and must not store an empty one. The reason names the keys.
+     * Rejects the body, naming the keys, if any of them is missing or null. A script whose lookup failed often sends
+     * null, which must not be stored as an empty value.
      */
     public JsonBody require(String... keys) {
         List<String> missing = new ArrayList<>();
@@ -97,7 +97,6 @@ public final class JsonBody {
         return fields.get(key);
     }
 
-    /** All fields, unchanged. */
     public Map<String, Object> fields() {
         return fields;
     }
@@ -116,7 +115,7 @@ public final class JsonBody {
         throw ApiException.badRequest(List.of("not_boolean", value));
     }
 
-    /** A text. A number becomes its digits. */
+    /** Returns a string field. A number is converted to a string. */
     public String text(String key, String defaultValue) {
         Object value = fields.get(key);
         if (value == null) {
@@ -131,7 +130,7 @@ public final class JsonBody {
         throw ApiException.badRequest(List.of("not_a_string", key));
     }
 
-    /** A whole number, also when it is written as a string. */
+    /** Returns an integer field, which may also be given as a string. */
     public int integer(String key, int defaultValue) {
         Object value = fields.get(key);
         if (value == null) {
@@ -147,7 +146,7 @@ public final class JsonBody {
         }
     }
 
-    /** An object. An empty list counts as an empty object, because some clients write it so. */
+    /** Returns an object field. An empty list counts as an empty object, because some clients encode it that way. */
     public Map<String, Object> object(String key) {
         Object value = fields.get(key);
         if (value == null || (value instanceof List<?> list && list.isEmpty())) {
@@ -161,12 +160,12 @@ public final class JsonBody {
         return object;
     }
 
-    /** An object as a body of its own. */
+    /** Wraps a nested object as a separate body. */
     public JsonBody nested(String key) {
         return new JsonBody(object(key));
     }
 
-    /** A list of words, or a text with commas between them. */
+    /** Returns a field that is either a list of strings or a comma-separated string. */
     public List<String> stringList(String key) {
         Object value = fields.get(key);
         if (value == null) {
@@ -186,7 +185,7 @@ public final class JsonBody {
                 .toList();
     }
 
-    /** Refuses a text that is not base64. */
+    /** Rejects a string that is not valid base64. */
     public static void requireBase64(String text) {
         try {
             Base64.getDecoder().decode(text);

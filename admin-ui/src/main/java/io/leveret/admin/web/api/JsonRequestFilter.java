@@ -20,12 +20,13 @@ import org.springframework.http.MediaType;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Makes every body of the HTTP API count as JSON, whatever its content type says. {@code curl -d} declares a form, and
- * Spring would rebuild the body of a form from its decoded parameters, which changes it. Only definitions can be
- * uploaded as a file in a form.
+ * Treats every HTTP API request body as JSON, regardless of its content type. {@code curl -d} declares a form, and
+ * Spring would corrupt the body by rebuilding it from the decoded parameters. Only definitions can be uploaded as a
+ * multipart form.
  *
- * <p>Bound: a body has at most {@value #MAX_BODY_BYTES} bytes, and definitions have {@value #MAX_DEFINITIONS_BYTES}.
- * Only handlers read bodies, so {@link ApiAccessInterceptor} has checked the login before one takes {@link RequestBodyLimiter}.
+ * <p>Bound: a body has at most {@value #MAX_BODY_BYTES} bytes, or {@value #MAX_DEFINITIONS_BYTES} for definitions. Only
+ * handlers read bodies, so {@link ApiAccessInterceptor} has authenticated the request before it reserves memory from
+ * {@link RequestBodyLimiter}.
  */
 public final class JsonRequestFilter extends OncePerRequestFilter {
     static final int MAX_BODY_BYTES = 20 << 20;
@@ -61,7 +62,7 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
             throws ServletException, IOException {
         boolean isUpload = isUpload(request);
         if (!isUpload) {
-            // Once the stream is taken, Tomcat no longer reads the body as a form when somebody asks for a parameter.
+            // Once the stream has been obtained, Tomcat no longer parses the body as a form on parameter access.
             request.getInputStream();
             if (request.getContentLengthLong() > maxBytes(request)) {
                 response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
@@ -131,7 +132,7 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
         }
     }
 
-    /** Reserves memory when the body turns out to be large. Its length need not have been announced. */
+    /** Reserves memory once the body turns out to be large, since its length may not have been declared. */
     private static final class BoundedInputStream extends ServletInputStream {
         private final ServletInputStream body;
         private final int maxBytes;

@@ -21,11 +21,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The parameters of a request for a list: {@code sort}, {@code sort_reverse} and {@code columns}. With {@code page}
- * there are also {@code page_size} (100 by default, at most 500), {@code name} and {@code use_regex}. Without {@code
- * page} the answer is the whole list.
+ * The query parameters of a list request: {@code sort}, {@code sort_reverse} and {@code columns}. With {@code page}
+ * there are also {@code page_size} (100 by default, at most 500), {@code name} and {@code use_regex}. Without
+ * {@code page} the whole list is returned.
  *
- * @param page the page from 1, or 0 for the whole list
+ * @param page the 1-based page number, or 0 for the whole list
  */
 public record ListQuery(
         int page,
@@ -39,7 +39,6 @@ public record ListQuery(
     static final int DEFAULT_PAGE_SIZE = 100;
     static final int MAX_PAGE_SIZE = 500;
 
-    /** Reads the parameters of a request. */
     public static ListQuery of(HttpServletRequest request) {
         String page = request.getParameter("page");
         String size = request.getParameter("page_size");
@@ -66,7 +65,7 @@ public record ListQuery(
                 columnsOf(request));
     }
 
-    /** Reads the parameters for a list that has no pages. */
+    /** Parses the parameters for a list that does not support paging. */
     public static ListQuery unpaged(HttpServletRequest request) {
         return new ListQuery(
                 0,
@@ -85,7 +84,8 @@ public record ListQuery(
     }
 
     /**
-     * The requested list or page. Only the rows of the answer are converted to trees, which saves time for long lists.
+     * Returns the requested list or page. Only the returned rows are converted to trees, which saves time on long
+     * lists.
      */
     public <T> Object apply(List<T> views) {
         if (page == 0 && sort == null && columns.isEmpty() && !isReverse) {
@@ -105,12 +105,12 @@ public record ListQuery(
         return page == 0 ? toArray(rows) : toPage(rows, views.size(), items -> items);
     }
 
-    /** Whether the request is for one page, and the names alone decide what is on it. */
+    /** Whether the request is for a page whose content depends only on the names. */
     public boolean isPageByNames() {
         return page > 0 && (sort == null || sort.equals("name"));
     }
 
-    /** The page of such a request. Only the views of its rows are read. */
+    /** Returns the page for a request that satisfies {@link #isPageByNames}, loading views only for the rows on it. */
     public <T extends Named> Object pageByNames(List<T> all, Function<List<T>, List<?>> viewLoader) {
         List<T> rows = new ArrayList<>(name.isEmpty() ? all : filterByName(all));
         if (sort != null) {
@@ -122,7 +122,6 @@ public record ListQuery(
         return toPage(rows, all.size(), viewLoader);
     }
 
-    /** A row and its sort key. */
     private record KeyedRow<T>(JsonNode key, T row) {}
 
     private static <T> List<T> sorted(List<T> rows, List<String> path) {
@@ -169,7 +168,7 @@ public record ListQuery(
         return array;
     }
 
-    /** The rows whose name passes the filter. */
+    /** Returns the rows whose name matches the filter. */
     private <T> List<T> filterByName(List<T> views) {
         String lowerCaseName = name.toLowerCase(Locale.ROOT);
         try {
@@ -190,7 +189,7 @@ public record ListQuery(
         return result;
     }
 
-    /** The names in {@code message_stats.publish}. */
+    /** Splits a dotted field path such as {@code message_stats.publish}. */
     private static List<String> splitPath(String parameter, String field) {
         List<String> segments = List.of(field.split("\\."));
         if (segments.isEmpty()) {
@@ -234,7 +233,7 @@ public record ListQuery(
         return node;
     }
 
-    /** Sorts numbers first, then Booleans and null, then texts. A missing value counts as 0. */
+    /** Sorts numbers first, then Booleans and null, then strings. A missing value counts as 0. */
     private static final Comparator<JsonNode> ORDER = (left, right) -> {
         int byType = Integer.compare(typeRank(left), typeRank(right));
         if (byType != 0) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The OpenAPI 3.0 description of the HTTP API. It is made on request, and so costs nothing at the start. One thread. */
+/** Generates the OpenAPI 3.0 description of the HTTP API on demand, to avoid any startup cost. Not thread-safe. */
 final class OpenApiGenerator {
     private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
     private static final String PAGE = "PAGE";
@@ -79,7 +79,7 @@ final class OpenApiGenerator {
         return description;
     }
 
-    /** Such as {@code get_queues_by_vhost}. */
+    /** Returns an operation id such as {@code get_queues_by_vhost}. */
     private static String id(Operation operation) {
         String path =
                 operation.path().substring("/api".length()).replace("{", "by_").replace("}", "");
@@ -117,14 +117,14 @@ final class OpenApiGenerator {
         if (!operation.method().equals("GET")) {
             responses.put("2XX", Map.of("description", "Done; 201 if the object is new"));
         }
-        // The reason is a text or a list.
+        // The reason is a string or a list.
         responses.put(
                 "default",
                 Map.of("description", "An error, with its reason", "content", jsonContent(schemas.of("{error}"))));
         return responses;
     }
 
-    /** With the parameter {@code page}, a list is wrapped. */
+    /** Allows either a plain list or the wrapper that is returned if the {@code page} parameter is set. */
     private static Map<String, Object> listOrPageSchema(Map<String, Object> list) {
         Map<String, Object> fields = new TreeMap<>(Map.of("items", list));
         Stream.of("page", "page_size", "page_count", "item_count", "filtered_count", "total_count")

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * An operation of the HTTP API: a line of {@code api.txt}, which describes the notation.
+ * An HTTP API operation, parsed from one line of {@code api.txt}. That file documents the notation.
  *
  * @param topic the heading above the line
- * @param path from {@code /api} on
+ * @param path the path, starting with {@code /api}
  */
 public record Operation(
         String topic, String method, String path, String summary, String request, String response, List<String> query) {

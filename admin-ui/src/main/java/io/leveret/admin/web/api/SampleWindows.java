@@ -5,7 +5,7 @@ import io.leveret.model.view.Window;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.stream.Stream;
 
-/** The parameters of a request that ask for earlier values, such as {@code lengths_age=60&lengths_incr=5}. */
+/** Handles the request parameters that select historical samples, such as {@code lengths_age=60&lengths_incr=5}. */
 public final class SampleWindows {
     private SampleWindows() {}
 
@@ -14,7 +14,7 @@ public final class SampleWindows {
                 .anyMatch(metricGroup -> request.getParameter(metricGroup.age()) != null);
     }
 
-    /** The path with those parameters of the request. The node checks them. */
+    /** Copies the request's sample parameters to the path. The node validates them. */
     public static ControlPath of(HttpServletRequest request, ControlPath path) {
         ControlPath result = path;
         for (Window.Figures metricGroup : Window.Figures.values()) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** The schemas of an OpenAPI description. They follow from the records that the API reads and writes. One thread. */
+/** Derives OpenAPI schemas from the records that the API reads and writes. Not thread-safe. */
 final class SchemaGenerator {
     private static final Map<Class<?>, Map<String, Object>> SIMPLE_TYPES = Map.of(
             String.class, Map.of("type", "string"),
@@ -27,12 +27,12 @@ final class SchemaGenerator {
             Double.class, Map.of("type", "number"),
             Object.class, Map.of());
 
-    /** The API shows the members of these beside the other figures of a node. */
+    /** Fields whose members the API inlines into the node object. */
     private static final Set<String> FLATTENED = Set.of("counters", "io_times");
 
     private final Map<String, Object> namedSchemas = new TreeMap<>();
 
-    /** The records to which the schemas so far refer. */
+    /** Returns the named record schemas that have been referenced so far. */
     Map<String, Object> namedSchemas() {
         return namedSchemas;
     }

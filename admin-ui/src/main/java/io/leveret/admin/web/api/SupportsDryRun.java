@@ -5,7 +5,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a handler that honours {@link DryRun}. All other changes refuse the parameter. */
+/** Marks a handler that supports {@link DryRun}. All other mutating handlers reject the parameter. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface SupportsDryRun {}

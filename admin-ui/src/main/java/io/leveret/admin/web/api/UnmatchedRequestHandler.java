@@ -15,12 +15,12 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.servlet.resource.NoResourceFoundException;
 
-/** Answers 404, 405 or 406 to requests below /api that no handler accepts. For pages Spring's own answer stays. */
+/** Responds with 404, 405 or 406 to /api requests that no handler accepts. Pages keep Spring's default handling. */
 @RestControllerAdvice
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class UnmatchedRequestHandler {
     private static final String API = "/api";
-    /** The order of methods in the header {@code Allow}. */
+    /** The order of methods in the {@code Allow} header. */
     private static final List<String> METHODS = List.of("HEAD", "GET", "POST", "PUT", "DELETE", "OPTIONS");
 
     @ExceptionHandler

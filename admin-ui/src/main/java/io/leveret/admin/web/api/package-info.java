@@ -1,4 +1,4 @@
-/** Shared by the controllers of the HTTP API: access, request bodies, lists and errors. */
+/** Shared code for the HTTP API controllers: access control, request bodies, lists and errors. */
 @NullMarked
 package io.leveret.admin.web.api;
 

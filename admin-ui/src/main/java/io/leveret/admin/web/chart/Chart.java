@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A chart of lines over time, in an SVG of 560 by 160 units.
+ * A time-series line chart, drawn as an SVG of 560 by 160 units.
  *
- * @param lines the lines, which differ by colour and dashes
+ * @param lines the lines, which differ by colour and dash pattern
  * @param grid the vertical positions of the horizontal grid lines, from the bottom
  * @param top the value at the highest grid line
  */
@@ -22,7 +22,7 @@ public record Chart(
      * A line of the chart.
      *
      * @param segments lists of points; a gap in time starts a new one
-     * @param now the last value, with its unit
+     * @param now the latest value, with its unit
      */
     public record Line(String name, String css, List<String> segments, String now) {}
 
@@ -32,7 +32,7 @@ public record Chart(
     /** The values of a line, one for each instant; NaN where there is none. */
     public record Series(String name, List<Double> values, String unit) {}
 
-    /** A unit that begins so is written as a size. */
+    /** Values whose unit starts with this prefix are formatted as byte sizes. */
     static final String BYTES = "B";
 
     private static final double LEFT = 50;
@@ -49,13 +49,13 @@ public record Chart(
             DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long DAY_SECONDS = 86_400;
 
-    /** In a shorter chart, labels without seconds could be equal. */
+    /** Shorter charts include seconds in their time labels, which could otherwise be identical. */
     private static final long SHORT_CHART_SECONDS = 120;
 
-    /** Two samples have a gap between them when they are this many times as far apart as usual. */
+    /** The line is broken where two samples are more than this many average intervals apart. */
     private static final int GAP_FACTOR = 4;
 
-    /** Draws the chart. It has no lines when there are fewer than two instants. */
+    /** Builds a chart, which has no lines if there are fewer than two instants. */
     public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
         double max = 0;
         for (Series current : series) {
@@ -79,7 +79,7 @@ public record Chart(
         return lines.isEmpty();
     }
 
-    /** "Queued messages, now: Ready 5; Unacked 2" */
+    /** Returns a text summary, such as "Queued messages, now: Ready 5; Unacked 2". */
     public String label() {
         return title + ", now: "
                 + String.join(
@@ -142,7 +142,7 @@ public record Chart(
                 format.format(first), format.format(first.plusSeconds(seconds / 2)), format.format(last) + " UTC");
     }
 
-    /** The next round number, for the top of the axis. */
+    /** Rounds up to a round number for the top of the axis. */
     static double roundUp(double max) {
         if (max <= 1) {
             return 1;

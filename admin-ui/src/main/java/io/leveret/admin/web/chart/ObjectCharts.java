@@ -18,17 +18,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The charts on the page of one object. The nodes keep the values, so every admin shows the same.
+ * The charts on an object's detail page. The nodes store the samples, so every admin shows the same data.
  *
- * @param span the chosen one of {@link #spans}
- * @param problem why there are no charts; empty when there are
+ * @param span the selected element of {@link #spans}
+ * @param problem the error message if the charts are unavailable; otherwise empty
  */
 public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private static final String ONE_MINUTE = "1 minute";
     private static final String TEN_MINUTES = "10 minutes";
     private static final String ONE_HOUR = "1 hour";
 
-    /** The nodes get a reading every five seconds, so a shorter step would show nothing more. */
+    /** Nodes sample every five seconds, so a shorter step would add no detail. */
     private static final Map<String, TimeAxis> AXES_BY_SPAN = Map.of(
             ONE_MINUTE, new TimeAxis(12, Duration.ofSeconds(5)),
             TEN_MINUTES, new TimeAxis(60, Duration.ofSeconds(10)),
@@ -36,13 +36,13 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
 
     private static final String PER_SECOND = "/s";
 
-    /** A line, with the name that its figure has in the HTTP API. */
+    /** A chart line, with the name of its metric in the HTTP API. */
     private record Metric(String label, String name) {}
 
-    /** The time axis of a span. */
+    /** The number and length of the steps on the time axis. */
     private record TimeAxis(int count, Duration length) {}
 
-    /** What a chart shows. */
+    /** The title, unit and metrics of a chart. */
     private record ChartSpec(String title, String unit, List<Metric> metrics) {
         ChartSpec(String title, String unit, Metric... metrics) {
             this(title, unit, List.of(metrics));
@@ -106,9 +106,10 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     }
 
     /**
-     * Asks the nodes. The caller has checked that the user may see the object. The rest of the page lives if this fails.
+     * Fetches the charts from the nodes. The caller must have checked access. A failure does not affect the rest of the
+     * page.
      *
-     * @param vhost empty for an object that has none in its name
+     * @param vhost empty for an object that is not scoped to a vhost
      */
     public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
         String span = AXES_BY_SPAN.containsKey(frame.query().value("span"))
@@ -137,7 +138,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
         }
     }
 
-    /** The spans of time that a user can choose. */
+    /** Returns the selectable time spans. */
     public List<String> spans() {
         return List.of(ONE_MINUTE, TEN_MINUTES, ONE_HOUR);
     }

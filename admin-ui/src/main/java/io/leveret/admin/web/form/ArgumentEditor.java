@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The arguments in the form that adds a queue or an exchange: rows with the fields {@code key1}, {@code value1} and
- * {@code type1}, and buttons that add or remove a row. Pure.
+ * The argument editor of the forms that add a queue or exchange. It has rows with the fields {@code key1},
+ * {@code value1} and {@code type1}, and buttons that add or remove a row. Deterministic.
  */
 public record ArgumentEditor(List<Group> groups) {
     private static final int MAX_ROWS = 100;
 
-    /** A line of buttons. */
+    /** A row of buttons. */
     public record Group(String title, List<Hint> hints) {
         public Group(String title, Hint... hints) {
             this(title, List.of(hints));
@@ -23,21 +23,24 @@ public record ArgumentEditor(List<Group> groups) {
     /**
      * A button that adds a row.
      *
-     * @param help stands below the row
+     * @param help the text displayed below the row
      */
     public record Hint(String text, DefinitionRow row, String help) {
-        /** Adds a row for a number that the user types. */
+        /** Creates a hint that adds an empty numeric row. */
         public static Hint number(String text, String key, String help) {
             return new Hint(text, DefinitionRow.of(key, "", DefinitionRow.Type.NUMBER), help);
         }
 
-        /** Adds a row with this value and its type. */
+        /** Creates a hint that adds a row with the given value and its type. */
         public static Hint of(String text, String key, Object value, String help) {
             return new Hint(text, DefinitionRow.of(key, value), help);
         }
     }
 
-    /** The rows to show: those up to the last that is filled in, and an empty one. A known key left at String gets its type. */
+    /**
+     * Returns the rows up to the last non-empty one, plus a blank row. A known key whose type was left as String gets
+     * its proper type.
+     */
     public List<DefinitionRow> rows(SubmittedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= MAX_ROWS; i++) {
@@ -56,22 +59,21 @@ public record ArgumentEditor(List<Group> groups) {
         return rows;
     }
 
-    /** The types that a row can have. */
     public List<DefinitionRow.Type> types() {
         return List.of(DefinitionRow.Type.values());
     }
 
-    /** What a key means; empty for an unknown one. */
+    /** Returns the help text for a key, or an empty string for an unknown key. */
     public String help(String key) {
         return findHint(key).map(Hint::help).orElse("");
     }
 
-    /** Whether the user pressed a button of the editor, and not the one that sends the form. */
+    /** Whether the user pressed an add or remove button, rather than the form's submit button. */
     public boolean hasEditAction(SubmittedForm form) {
         return form.fields().containsKey("add") || form.fields().containsKey("remove");
     }
 
-    /** The form after that button. A key that has a row already keeps it. */
+    /** Applies the add or remove action to the form. Adding a key that already has a row changes nothing. */
     public SubmittedForm applyEditAction(SubmittedForm form) {
         List<DefinitionRow> currentRows = rows(form);
         List<DefinitionRow> rows = new ArrayList<>();
@@ -98,9 +100,9 @@ public record ArgumentEditor(List<Group> groups) {
     }
 
     /**
-     * The arguments.
+     * Parses the rows into arguments.
      *
-     * @throws InvalidFormFieldException if a row cannot be read
+     * @throws InvalidFormFieldException if a row is invalid
      */
     public Map<String, Object> parse(SubmittedForm form) {
         Map<String, Object> arguments = new LinkedHashMap<>();

@@ -8,8 +8,8 @@ import org.springframework.web.servlet.support.SessionFlashMapManager;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Keeps values in the session for the page after a redirect, also when its path has an encoded slash. Spring
- * stores the decoded path, so this class decodes the path of the request before it compares them.
+ * A session-based flash map manager that supports redirect paths with an encoded slash. Spring stores the decoded path,
+ * so the request path is decoded before the comparison.
  */
 final class DecodingFlashMapManager extends SessionFlashMapManager {
     @Override

@@ -9,13 +9,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of a policy's definition, or of arguments, in a form: a key, a value as text, and the type of the value.
+ * A form row of a policy definition or argument list: a key, a value as text, and the value's type.
  *
- * @param error what is wrong with the row; empty when it is valid
+ * @param error the validation error; empty if the row is valid
  */
 public record DefinitionRow(String key, String value, Type type, String error) {
 
-    /** The type of a value. */
     public enum Type {
         STRING("String"),
         NUMBER("Number"),
@@ -42,7 +41,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         }
     }
 
-    /** A value that does not have the chosen type. The message says why. */
+    /** Thrown when a value cannot be parsed as the selected type. */
     public static final class ValueTypeMismatchException extends Exception {
         ValueTypeMismatchException(String message) {
             super(message);
@@ -53,7 +52,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         return new DefinitionRow(key, value, type, "");
     }
 
-    /** The row that shows a value. */
+    /** Creates a row for a value, and infers its type. */
     public static DefinitionRow of(String key, Object value) {
         if (value instanceof Number) {
             return of(key, value.toString(), Type.NUMBER);
@@ -75,7 +74,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         return new DefinitionRow(key, value, type, message);
     }
 
-    /** The value as a JSON value. */
+    /** Parses the value according to the row's type. */
     public Object parseValue() throws ValueTypeMismatchException {
         String text = value.strip();
         return switch (type) {
@@ -92,7 +91,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         };
     }
 
-    /** Reads words separated by commas, or a JSON list. */
+    /** Parses a comma-separated list or a JSON array. */
     private Object parseList(String text) throws ValueTypeMismatchException {
         if (text.isEmpty()) {
             return List.of();

@@ -21,17 +21,18 @@ import org.springframework.web.servlet.FlashMapManager;
 import org.springframework.web.util.WebUtils;
 
 /**
- * Carries a form's result to the page after the redirect in a cookie, because a load balancer may send that request to another
- * admin. It is encrypted, because it may have what the user typed, or a message. A value that does not fit stays in the session.
+ * Carries flash attributes across a redirect in a cookie, because a load balancer may send the next request to another
+ * admin. The cookie is encrypted, because it may contain user input or a message. Values that do not fit are stored in
+ * the session.
  */
 @Component("flashMapManager")
 final class FlashCookie implements FlashMapManager {
     private static final String NAME = "leveret-notice";
 
-    /** By default nginx takes 4 kB for all headers of a response. */
+    /** By default, nginx allows 4 kB for all response headers together. */
     private static final int MAX_CHARS = 2_800;
 
-    /** Longer than a redirect takes, because the clocks of admins differ. */
+    /** Much longer than a redirect takes, to allow for clock skew between admins. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
 
     private static final String RESULT_UNAVAILABLE_MESSAGE =

@@ -9,16 +9,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a form leaves for the next page, as JSON. Pure.
+ * The flash attributes that a form passes to the next page, in JSON form. Deterministic.
  *
- * @param path of that page, decoded; null for any
- * @param untilMillis it is void after this time
- * @param isWhole false if a value was too large, and stayed with the admin that got the form
+ * @param path the decoded path of the target page; null for any page
+ * @param untilMillis the expiry time
+ * @param isWhole false if a value was too large, and was left in the session of the admin that processed the form
  */
 record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Map<String, Value> values) {
     /** @param type the class of the value, or of the elements of a list */
     record Value(String type, JsonNode json) {
-        /** Null unless it is a string, a record of ours, or a list of either. */
+        /** Returns null unless the value is a string, a Leveret record, or a list of either. */
         static @Nullable Value of(@Nullable Object value) {
             Object sample = value instanceof List<?> list ? (list.isEmpty() ? "" : list.get(0)) : value;
             return sample != null && isSupportedType(sample.getClass())
@@ -30,7 +30,7 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
             return type == String.class || (type.isRecord() && type.getName().startsWith("io.leveret."));
         }
 
-        /** Null if it comes from an admin of another release, and does not fit. */
+        /** Returns null if the value was written by an admin of another release and is incompatible. */
         @Nullable
         Object deserialize() {
             try {

@@ -9,16 +9,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** Runs what a form asks for, and leaves the result for the banner of the next page. */
+/** Runs a form's action, and stores the result as a flash attribute for the next page's banner. */
 public final class FormAction {
     private FormAction() {}
 
-    /** Runs the action, which returns the sentence for its success. */
+    /** Runs an action that returns its success message. */
     public static void run(RedirectAttributes flash, Supplier<String> action) {
         runSteps(flash, completedSteps -> action.get());
     }
 
-    /** Runs an action of several changes. It adds a sentence to the list after each, so that a failure can name them. */
+    /**
+     * Runs a multi-step action. The action adds a message to the list after each step, so that a failure can report
+     * what was completed.
+     */
     public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
         List<String> completedSteps = new ArrayList<>();
         try {
@@ -36,7 +39,7 @@ public final class FormAction {
         }
     }
 
-    /** A node's reason as a sentence. A node's name at its beginning keeps its case. */
+    /** Formats a node's error reason as a sentence. A leading node name is not capitalised. */
     public static String toSentence(String reason) {
         String message = ErrorMessages.inWords(reason);
         String text = message.matches("(?s)[a-z]+ .*")

@@ -5,10 +5,10 @@ import java.util.List;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** Gives every page what the fragments of forms need. */
+/** Adds the model attributes that the form fragments need to every page. */
 @ControllerAdvice(annotations = Page.class)
 class FormDefaults {
-    /** Spring does not call this when a redirect has brought a form along. */
+    /** The default value. Spring does not call this if a redirect has supplied a submitted form. */
     @ModelAttribute(SubmittedForm.ATTRIBUTE)
     SubmittedForm typed() {
         return SubmittedForm.NONE;

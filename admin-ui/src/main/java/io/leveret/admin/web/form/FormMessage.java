@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the message of the form “Publish message”. Pure. */
+/** Parses the “Publish message” form into a publish request. Deterministic. */
 public final class FormMessage {
     static final List<Property> PROPERTIES = List.of(
             new Property("content_type", "Content type", "Such as application/json"),
@@ -23,18 +23,18 @@ public final class FormMessage {
 
     private static final long MAX_PRIORITY = 255;
     private static final long MAX_EXPIRATION = 315_360_000_000L;
-    /** The end of the year 9999. A time in milliseconds, the usual mistake, is beyond it. */
+    /** The end of the year 9999, in seconds. This catches the common mistake of entering milliseconds. */
     private static final long MAX_TIMESTAMP = 253_402_300_799L;
 
     private FormMessage() {}
 
-    /** A property of a message. Its field has the name that it has in the HTTP API. */
+    /** A message property. Its form field has the same name as in the HTTP API. */
     public record Property(String name, String label, String help) {}
 
     /**
-     * The message is persistent unless the form says otherwise. An empty field sets no property.
+     * Parses the form. The message is persistent by default, and empty fields are ignored.
      *
-     * @throws InvalidFormFieldException if a field cannot be read
+     * @throws InvalidFormFieldException if a field is invalid
      */
     public static PublishRequest of(Map<String, String> fields, String routingKey) {
         Map<String, Object> properties = new LinkedHashMap<>();

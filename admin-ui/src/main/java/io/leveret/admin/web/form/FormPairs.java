@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads arguments and headers from a form field: {@code key = value, key = "a, b"}, or a JSON object. Pure. */
+/**
+ * Parses arguments and headers from a form field: {@code key = value, key = "a, b"}, or a JSON object. Deterministic.
+ */
 public final class FormPairs {
-    /** A key, and a value with or without quotes. No part gives characters back, so the time is linear. */
+    /** Matches a key and an optionally quoted value. Possessive quantifiers keep the matching time linear. */
     private static final Pattern PAIR =
             Pattern.compile("\\s*+([^=,\"]++)=\\s*+(?:\"([^\"]*+)\"\\s*+|([^,\"]*+))(?:,|$)");
 
@@ -19,9 +21,10 @@ public final class FormPairs {
     private FormPairs() {}
 
     /**
-     * Without quotes, whole numbers become numbers, and true and false become Booleans. Everything else stays text.
+     * Parses a field. Unquoted integers become numbers, unquoted true and false become Booleans, and all other values
+     * are strings.
      *
-     * @throws InvalidFormFieldException if a part of the field cannot be read
+     * @throws InvalidFormFieldException if the field is malformed
      */
     public static Map<String, Object> of(Map<String, String> fields, String field) {
         String text = fields.getOrDefault(field, "").strip();
@@ -56,7 +59,7 @@ public final class FormPairs {
         }
     }
 
-    /** Digits that begin with 0 stay text, because a number would lose the 0. */
+    /** Digits with a leading zero remain a string, because a number would drop the zero. */
     private static Object parseValue(String text) {
         if (text.matches("0|-?[1-9][0-9]{0,17}")) {
             return Long.valueOf(text);

@@ -1,6 +1,6 @@
 package io.leveret.admin.web.form;
 
-/** A field of a form cannot be read. The message says what is wrong and what to type. */
+/** Thrown when a form field cannot be parsed. The message explains the error and the expected input. */
 public final class InvalidFormFieldException extends RuntimeException {
     private final String field;
 

@@ -5,7 +5,7 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import java.util.Set;
 
-/** The types of the values of policy keys, and of the arguments that are named after them. Pure. */
+/** The value types of policy keys and of the corresponding {@code x-} arguments. Deterministic. */
 public final class KnownKeys {
     private static final Set<String> NUMERIC_KEYS = Set.of(
             PolicyKeys.HA_SYNC_BATCH_SIZE,
@@ -19,7 +19,7 @@ public final class KnownKeys {
 
     private KnownKeys() {}
 
-    /** @param haMode the value of {@code ha-mode} in the same policy, which decides the type of {@code ha-params} */
+    /** @param haMode the value of {@code ha-mode} in the same policy, which determines the type of {@code ha-params} */
     public static Type policyKeyType(String key, String haMode) {
         return switch (key) {
             case PolicyKeys.HA_PARAMS ->
@@ -29,7 +29,7 @@ public final class KnownKeys {
         };
     }
 
-    /** String for an unknown argument. */
+    /** Returns the type of an argument, or String if the argument is unknown. */
     static Type argumentType(String key) {
         return switch (key) {
             case "x-max-priority", "x-quorum-initial-group-size" -> Type.NUMBER;

@@ -8,36 +8,37 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /**
- * What a user has typed into a form, for the page after the redirect. Templates know it as {@code typed}.
+ * The input of a submitted form, preserved across the redirect. Templates access it as {@code typed}.
  *
- * @param name which form of the page it was
- * @param field the field that is wrong, or that the user fills in next; empty for none
- * @param fault why the form was refused; empty when it was not
+ * @param name identifies the form on its page
+ * @param field the field that is invalid or should get the focus; empty for none
+ * @param fault the error message if the form was rejected; otherwise empty
  */
 public record SubmittedForm(String name, Map<String, String> fields, String field, String fault) {
     static final String ATTRIBUTE = "typed";
     static final SubmittedForm NONE = of("", Map.of());
 
-    /** The session holds the form until the next page, so values beyond so many characters in all are left out. */
+    /**
+     * Limits the total size of the values, because the session holds them until the next page. The excess is dropped.
+     */
     private static final int MAX_RETAINED_CHARS = 200_000;
 
-    /** The form as it was sent. */
     public static SubmittedForm of(String name, Map<String, String> fields) {
         return new SubmittedForm(name, fields, "", "");
     }
 
-    /** The form with a field that cannot be read. */
+    /** Returns a copy with the error of an invalid field. */
     public SubmittedForm withError(InvalidFormFieldException e) {
         return new SubmittedForm(name, fields, e.field(), String.valueOf(e.getMessage()));
     }
 
-    /** The form with a fault that the cluster has found. */
+    /** Returns a copy with an error that the cluster reported. */
     public SubmittedForm withError(BrokerRefusedException e) {
         return new SubmittedForm(
                 name, fields, "", ErrorMessages.inWords(e.error().reason()));
     }
 
-    /** Hands the form to the next page. */
+    /** Stores the form as a flash attribute for the next page. */
     public void saveTo(RedirectAttributes flash) {
         Map<String, String> retained = new HashMap<>();
         int remainingChars = MAX_RETAINED_CHARS;
@@ -51,12 +52,12 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
         flash.addFlashAttribute(ATTRIBUTE, new SubmittedForm(name, retained, field, fault));
     }
 
-    /** This form if it has that name, and otherwise one without values. */
+    /** Returns this form if it has the given name, or else an empty form. */
     public SubmittedForm into(String formName) {
         return name.equals(formName) ? this : NONE;
     }
 
-    /** The text of a field; empty when there is none. */
+    /** Returns a field's value, or an empty string if it is absent. */
     public String value(String fieldName) {
         return fields.getOrDefault(fieldName, "");
     }
@@ -66,7 +67,7 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
         return !fault.isEmpty() && field.equals(fieldName) ? "true" : null;
     }
 
-    /** Whether the user fills in this field next. */
+    /** Whether the given field should get the focus. */
     public boolean hasFocus(String fieldName) {
         return fault.isEmpty() && field.equals(fieldName);
     }

@@ -1,4 +1,4 @@
-/** Reads the forms of the management UI, and keeps their input after an error. */
+/** Parses the management UI's forms, and preserves their input after an error. */
 @NullMarked
 package io.leveret.admin.web.form;
 

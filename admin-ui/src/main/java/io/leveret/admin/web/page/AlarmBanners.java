@@ -10,7 +10,10 @@ import io.leveret.model.view.SafetyReason;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Alarms, pauses and broken links of nodes. Every page shows their titles; the overview and the pages of nodes also explain them. */
+/**
+ * Builds the banners for alarms, paused nodes and broken links. Every page shows their titles, and the overview and
+ * node pages also show the explanations.
+ */
 public final class AlarmBanners {
     private static final String FORCE_BOOT_ADVICE =
             "Only if the others are really down and cannot be started in time, run leveretctl stop_app, force_boot "
@@ -21,7 +24,7 @@ public final class AlarmBanners {
     /** A title in bold, and its explanation. */
     public record Banner(String title, String text) {}
 
-    /** The banners of the cluster. Without a majority one banner stands for all paused nodes. */
+    /** Returns the banners for the whole cluster. Without a majority, a single banner covers all paused nodes. */
     public static List<Banner> of(ClusterState cluster) {
         if (cluster.hasMajority()) {
             return of(cluster.nodes(), cluster, true);
@@ -37,7 +40,6 @@ public final class AlarmBanners {
         return banners;
     }
 
-    /** The banners of one node. */
     public static List<Banner> ofNode(NodeView node, ClusterState cluster) {
         return of(List.of(node), cluster, true);
     }

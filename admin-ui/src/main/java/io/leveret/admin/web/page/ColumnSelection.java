@@ -6,22 +6,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The columns of a list that the user wants to see. The session remembers them. The name is always shown. */
+/** The user's selection of visible columns for a list, stored in the session. The name column is always visible. */
 public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
-    /** A column that can be left out. */
+    /** An optional column. */
     public record Column(String key, String label, boolean isVisibleByDefault) {}
 
-    /** A column that is shown until the user chooses. */
+    /** Creates a column that is visible by default. */
     public static Column visibleByDefault(String key, String label) {
         return new Column(key, label, true);
     }
 
-    /** A column that is shown on request. */
+    /** Creates a column that is hidden by default. */
     public static Column hiddenByDefault(String key, String label) {
         return new Column(key, label, false);
     }
 
-    /** The choice in the request, or else the last one for this list, or else the usual columns. */
+    /**
+     * Returns the selection in the request, or else the session's last selection for this list, or else the defaults.
+     */
     public static ColumnSelection of(String listName, List<Column> offered, HttpServletRequest request) {
         String attribute = "columns." + listName;
         String[] parameterValues = request.getParameterValues("columns");
@@ -45,7 +47,7 @@ public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
         return visibleKeys.contains(key);
     }
 
-    /** How many of these columns are shown, for a heading above them. Spaces separate the keys. */
+    /** Counts how many of the given space-separated columns are visible, for a heading that spans them. */
     public long count(String keys) {
         return Stream.of(keys.split(" ", -1)).filter(visibleKeys::contains).count();
     }

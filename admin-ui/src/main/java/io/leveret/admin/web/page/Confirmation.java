@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a user is asked before a form loses something. The answer sends the same form again, with the field {@code
- * confirmed}. So the rights are checked again, and any admin can take the answer.
+ * A confirmation prompt for a destructive action. Confirming resubmits the same form with the field {@code confirmed},
+ * so permissions are checked again and any admin can handle the request.
  *
  * @param consequences one sentence each
- * @param details the objects or values that are concerned; may be empty
- * @param button says what happens: "Delete policy, drop 4 mirrors"
- * @param back the page for a user who declines
+ * @param details the affected objects or values; may be empty
+ * @param button a label that states the action: "Delete policy, drop 4 mirrors"
+ * @param back the page to return to if the user cancels
  */
 public record Confirmation(String title, List<String> consequences, List<String> details, String button, String back) {
 
-    /** Ends a request before it has changed anything. The user gets the question as a page. */
+    /** Aborts a request before it has changed anything, so that the confirmation page is shown instead. */
     static final class ConfirmationRequiredException extends RuntimeException {
         private final transient Confirmation confirmation;
 
@@ -28,12 +28,12 @@ public record Confirmation(String title, List<String> consequences, List<String>
         }
     }
 
-    /** A question with one consequence. */
+    /** Creates a prompt with a single consequence. */
     public static Confirmation of(String title, String consequence, String button, String back) {
         return new Confirmation(title, List.of(consequence), List.of(), button, back);
     }
 
-    /** The question before a binding is removed, on the pages of both its ends. */
+    /** Creates the prompt for removing a binding, used by both the exchange and queue pages. */
     public static Confirmation forUnbind(String source, String destination, String back) {
         return of(
                 "Unbind " + destination + " from " + source + "?",
@@ -44,12 +44,12 @@ public record Confirmation(String title, List<String> consequences, List<String>
                 back);
     }
 
-    /** Whether the form is the answer to a question. */
+    /** Whether the form was submitted from a confirmation page. */
     public static boolean isConfirmed(Map<String, String> fields) {
         return "yes".equals(fields.get("confirmed"));
     }
 
-    /** Returns only if the user has confirmed the form. */
+    /** Throws to show this prompt, unless the user has already confirmed the form. */
     public void requireConfirmed(Map<String, String> fields) {
         if (!isConfirmed(fields)) {
             throw new ConfirmationRequiredException(this);

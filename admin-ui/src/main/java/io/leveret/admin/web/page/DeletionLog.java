@@ -2,8 +2,8 @@ package io.leveret.admin.web.page;
 
 import java.util.Optional;
 
-/** Tells the page for a missing object who has deleted it. */
+/** Looks up who deleted an object, for the not-found page. */
 public interface DeletionLog {
-    /** A sentence with the time and the user, if the last recorded change of the object has deleted it. */
+    /** Describes when and by whom the object was deleted, if its last recorded change was a deletion. */
     Optional<String> lastDeletion(String kind, String vhost, String name);
 }

@@ -8,14 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.ModelAndView;
 
-/**
- * Renders only one element of a page when the request has the header {@code Leveret-Fragment} with the element's id.
- */
+/** Renders only a single element of a page if the {@code Leveret-Fragment} request header contains the element's id. */
 public final class FragmentInterceptor implements HandlerInterceptor {
     static final String HEADER = "Leveret-Fragment";
 
     private static final String LAYOUT = "fragments/layout";
-    /** Elements of the layout, which is a template of its own. */
+    /** Ids of the elements that are defined in the shared layout template. */
     private static final Set<String> LAYOUT_FRAGMENTS = Set.of("health", "alarm-line");
 
     private static final Pattern ID = Pattern.compile("[a-z-]{1,40}");

@@ -4,26 +4,26 @@ import io.leveret.admin.web.text.Formats;
 import java.util.List;
 
 /**
- * A limit and its current use.
+ * A limit and its current usage.
  *
  * @param kind {@code vhost} or {@code user}
  * @param owner the name of the vhost or user
  * @param limit the key, such as {@code max-connections}
  * @param value the limit; no limit when negative
- * @param used how many of the counted objects exist now
+ * @param used the current number of connections, channels or queues
  */
 public record LimitRow(String kind, String owner, String limit, int value, long used) {
     /** The limits that a vhost can have. */
     public static final List<String> VHOST_LIMITS = List.of("max-connections", "max-queues");
 
-    /** The share of a limit from which on the page warns. */
+    /** Fraction of a limit above which the page shows a warning. */
     private static final double WARNING_THRESHOLD = 0.8;
 
     public boolean isLimited() {
         return value >= 0;
     }
 
-    /** {@code 3 of 5} */
+    /** Formats the usage, such as {@code 3 of 5}. */
     public String usage() {
         return isLimited()
                 ? Formats.number(used) + " of " + Formats.number(value)

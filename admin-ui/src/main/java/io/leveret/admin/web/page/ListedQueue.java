@@ -12,39 +12,38 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * A queue of a list, before its figures are read. Filter and order are worked out once for each group, so that a queue
- * costs little more than the comparison of its name.
+ * A lightweight list entry, used to filter and sort queues before their statistics are fetched. The filter and rank are
+ * computed once per group, so each queue costs little more than a name comparison.
  *
- * @param rank the place of its group in the order, as a text
- * @param value its figure in the order; 0 when the order is not by a figure
+ * @param rank the sort key of the queue's group
+ * @param value the metric to sort by; 0 if the list is not sorted by a metric
  */
 public record ListedQueue(QueueSafety group, String name, boolean matchesFilter, String rank, double value) {
 
-    /** An order of queues: by a text of their groups, then by a figure, then by their names. */
+    /** A sort order for queues: by group rank, then by a metric, then by name. */
     public record Order(String column, Function<QueueSafety, String> rank, QueueValues values) {
-        /** By a text that is the same for all queues of a group. */
+        /** Sorts by a key that all queues of a group share. */
         public static Order byGroup(String column, Function<QueueSafety, String> rank) {
             return new Order(column, rank, new QueueValues(Map.of(), Set.of()));
         }
 
-        /** By a figure of each queue. */
+        /** Sorts by a per-queue metric. */
         public static Order byMetric(String column, QueueValues values) {
             return new Order(column, group -> "", values);
         }
 
-        /** By the names alone. */
         public static Order byName() {
             return byGroup("name", group -> "");
         }
 
-        /** The worst first. */
+        /** Sorts by verdict, worst first. */
         public static Order bySafety() {
             return byGroup(
                     "safety", group -> Character.toString('a' + group.verdict().ordinal()));
         }
     }
 
-    /** The page that a request asks for, of the groups that pass the filter. */
+    /** Returns the requested page of the queues whose groups match the filter. */
     public static TableList<ListedQueue> page(
             List<QueueSafety> groups, Predicate<QueueSafety> filter, Order order, HttpServletRequest request) {
         List<ListedQueue> queues = new ArrayList<>();
@@ -72,7 +71,7 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
         return order != 0 ? order : a.name.compareTo(b.name);
     }
 
-    /** What its figures are asked for with. */
+    /** Returns the key with which to fetch the queue's statistics. */
     public QueueList.Key key() {
         return new QueueList.Key(group.queue().vhost(), name);
     }

@@ -3,7 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.security.Tag;
 
-/** The user has no access to a page, or to a change from one. */
+/** Thrown when the user is not allowed to view a page or to make a change from it. */
 public final class NoAccessException extends RuntimeException {
     private NoAccessException(String message) {
         super(message);

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
 /**
- * An object that a page has looked for in vain.
+ * Identifies an object that was requested but does not exist.
  *
- * @param vhost empty for an object of the whole cluster
+ * @param vhost empty for a cluster-wide object
  */
 record NotFoundObject(Kind kind, String vhost, String name) {
     private static final String DELETED_HINT = "Check the spelling. It may also have been deleted.";
     private static final String CLOSED_HINT = "It has probably been closed. A client that reconnects gets a new name.";
 
-    /** By the first segment of the path in the control API. */
+    /** Keyed by the first segment of the control API path. */
     private static final Map<String, Kind> KINDS = Map.of(
             "queues",
                     new Kind(
@@ -33,10 +33,10 @@ record NotFoundObject(Kind kind, String vhost, String name) {
             "vhosts", new Kind("virtual host", false, "/vhosts", DELETED_HINT),
             "nodes", new Kind("node", false, "/cluster", "The name of a node includes its host: rabbit@host."));
 
-    /** A kind of object, the page that lists them, and why one is usually missing. */
+    /** An object type, with its list page and the most likely reason why such an object is missing. */
     record Kind(String word, boolean isInVhost, String list, String likelyCause) {}
 
-    /** The object at a path of the control API; null if the path names none. */
+    /** Parses a control API path. Returns null if it does not identify an object. */
     static @Nullable NotFoundObject fromPath(String path) {
         List<String> segments = Stream.of(path.substring("/control/".length()).split("/", -1))
                 .map(segment -> UriUtils.decode(segment, StandardCharsets.UTF_8))
@@ -55,7 +55,10 @@ record NotFoundObject(Kind kind, String vhost, String name) {
                 + (kind.isInVhost() ? " in the virtual host " + vhost : "");
     }
 
-    /** Who sees a virtual host may see the history of its objects. The rest of the history is for administrators. */
+    /**
+     * Includes deletion history only for objects in a vhost. The history of other objects is restricted to
+     * administrators.
+     */
     String explanation(DeletionLog deletions) {
         return kind.isInVhost()
                 ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.likelyCause())

@@ -6,7 +6,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.stereotype.Controller;
 
-/** A controller of pages. It gets the {@link PageFrame} and the error pages of {@link PageErrorHandler}. */
+/**
+ * Marks a controller that serves UI pages. It gets the {@link PageFrame} and the error handling of
+ * {@link PageErrorHandler}.
+ */
 @Controller
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

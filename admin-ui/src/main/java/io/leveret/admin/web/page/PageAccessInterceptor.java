@@ -28,11 +28,11 @@ import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 
 /**
- * Asks the cluster at every request for a page what its user may do now, and checks the user's tags.
+ * Fetches the user's current permissions from the cluster on every page request, and checks the user's tags.
  *
- * <p>So permissions count from the next request on, whichever admin or node changed them. A session ends when its user
- * is deleted, or gets another password or other tags, or when its token expires. Nothing is cached: the question is small, and any node answers it
- * by itself.
+ * <p>Permission changes therefore take effect on the next request, whichever admin or node made them. A session ends
+ * when its user is deleted, the password or tags change, or its token expires. Nothing is cached, because the query is
+ * cheap and any node can serve it locally.
  */
 @Component
 public class PageAccessInterceptor implements HandlerInterceptor {
@@ -57,7 +57,7 @@ public class PageAccessInterceptor implements HandlerInterceptor {
         Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
         Object login = authentication == null ? null : authentication.getPrincipal();
         boolean isSso = login instanceof ExternalLogin externalLogin && externalLogin.sso() != null;
-        // A cookie may be from before passwords were disabled.
+        // The cookie may predate the disabling of password logins.
         if (!isSso && !settings.hasPasswordForm()) {
             logOut("/login?expired", request, response);
             return false;
@@ -69,7 +69,7 @@ public class PageAccessInterceptor implements HandlerInterceptor {
             handleExpiredLogin(isSso, request, response);
             return false;
         }
-        // A new context, because the one of the session is shared with its other requests.
+        // Use a new context, because the session's context is shared with its other requests.
         SecurityContextHolder.setContext(new SecurityContextImpl(
                 UsernamePasswordAuthenticationToken.authenticated(currentUser, null, List.of())));
         RequiresTag requiredTag = ApiAccessInterceptor.requiredTag(method);
@@ -79,7 +79,7 @@ public class PageAccessInterceptor implements HandlerInterceptor {
         return true;
     }
 
-    /** The user with the present rights; empty when the login must end. */
+    /** Returns the user with up-to-date permissions, or empty if the login is no longer valid. */
     private Optional<AuthenticatedUser> refreshUser(
             @Nullable Object login, HttpServletRequest request, HttpServletResponse response) {
         if (login instanceof ExternalLogin externalLogin) {
@@ -91,7 +91,10 @@ public class PageAccessInterceptor implements HandlerInterceptor {
                 : Optional.empty();
     }
 
-    /** The identity provider may still know the user, and then sends the browser straight back. A form cannot go that way. */
+    /**
+     * Restarts single sign-on for a GET, since the provider's session may still be valid. Otherwise logs out, because a
+     * form submission would not survive the redirect.
+     */
     private static void handleExpiredLogin(boolean isSso, HttpServletRequest request, HttpServletResponse response)
             throws IOException, ServletException {
         if (isSso && request.getMethod().equals("GET")) {

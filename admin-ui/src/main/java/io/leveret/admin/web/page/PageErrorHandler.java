@@ -15,7 +15,9 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.servlet.ModelAndView;
 
-/** Shows an error page when a page or a change fails, and the {@link Confirmation} that holds up a change. */
+/**
+ * Renders an error page when a page request or change fails, and the {@link Confirmation} page when one is required.
+ */
 @ControllerAdvice(annotations = Page.class)
 class PageErrorHandler {
     private final DeletionLog deletions;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The bar, menus and footer of every page. The cluster is asked for their contents on first use. Not thread-safe. */
+/** The model for the top bar, menus and footer of every page. Cluster data is loaded lazily. Not thread-safe. */
 public final class PageFrame {
     public static final List<Integer> INTERVALS = List.of(5, 30, 0);
 
@@ -43,11 +43,11 @@ public final class PageFrame {
     }
 
     /**
-     * The state of the cluster, as the bar and the footer show it.
+     * The cluster state that is displayed in the top bar and the footer.
      *
-     * @param health the summary in the bar
-     * @param alarms the titles of alarms and pauses
-     * @param vhosts the vhosts that the user may choose
+     * @param health the health summary in the bar
+     * @param alarms the titles of the alarm banners
+     * @param vhosts the vhosts that the user may select
      */
     record StatusBar(
             String clusterName,
@@ -58,7 +58,7 @@ public final class PageFrame {
             String answeredBy,
             String version) {}
 
-    /** Asks the cluster on the first call. */
+    /** Loads the cluster state on the first call. */
     StatusBar bar() {
         StatusBar cached = bar;
         if (cached == null) {
@@ -76,7 +76,7 @@ public final class PageFrame {
         return bar().clusterName();
     }
 
-    /** The state of the nodes that the bar shows. A page judges its queues by the same. */
+    /** Returns the node state shown in the bar. Pages use the same snapshot to assess their queues. */
     public ClusterState cluster() {
         return bar().cluster();
     }
@@ -93,7 +93,7 @@ public final class PageFrame {
         return bar().vhosts();
     }
 
-    /** The chosen vhost; empty for all. */
+    /** Returns the selected vhost, or an empty string for all vhosts. */
     public String vhost() {
         return vhosts().contains(selectedVhost) ? selectedVhost : "";
     }
@@ -138,14 +138,12 @@ public final class PageFrame {
         return user.isAdministrator();
     }
 
-    /**
-     * Whether the page shows objects of this vhost: it is the chosen one, or all are chosen and the user may see it.
-     */
+    /** Whether objects of the given vhost are displayed: the user may see it, and it is selected or all vhosts are. */
     public boolean shows(String candidate) {
         return user.maySee(candidate) && (vhost().isEmpty() || vhost().equals(candidate));
     }
 
-    /** The safety of those groups that the page shows. */
+    /** Assesses the safety of the queue groups in the displayed vhosts. */
     public List<QueueSafety> assessSafety(List<QueueGroup> groups) {
         return groups.stream()
                 .filter(group -> shows(group.example().vhost()))

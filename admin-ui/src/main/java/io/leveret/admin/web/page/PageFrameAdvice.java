@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/** Gives every page its {@link PageFrame}. The state of the cluster in the bar is cached for {@link #HEALTH_CACHE_MILLIS}. */
+/**
+ * Provides the {@link PageFrame} for every page. The cluster state in the bar is cached for
+ * {@link #HEALTH_CACHE_MILLIS}.
+ */
 @ControllerAdvice(annotations = Page.class)
 class PageFrameAdvice implements ClusterCache {
-    /** Each part of a page refreshes itself, and must not cause a request to the nodes every time. */
+    /** Page fragments refresh independently, and must not each cause a request to the nodes. */
     private static final long HEALTH_CACHE_MILLIS = 4000;
 
-    /** Not "vhost", which names the virtual host of an object in some addresses. */
+    /** Not "vhost", which some URLs already use for an object's virtual host. */
     private static final String VHOST_PARAMETER = "shown";
 
     private static final String REFRESH_PARAMETER = "every";
@@ -50,11 +53,11 @@ class PageFrameAdvice implements ClusterCache {
 
     private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
-    /** How many queues of each vhost have each verdict, and the lists that this was computed from. */
+    /** Cached verdict counts per vhost, together with the inputs from which they were computed. */
     private record VerdictCounts(
             List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
-    /** A POST usually ends in a redirect, so the cluster is only asked then if the answer is a page. */
+    /** A POST usually ends in a redirect, so it loads the cluster state only if a page is actually rendered. */
     @ModelAttribute("frame")
     PageFrame frame(HttpServletRequest request, SignedInUser user) {
         String refreshSeconds = preference(request, REFRESH_PARAMETER, "5");
@@ -66,7 +69,7 @@ class PageFrameAdvice implements ClusterCache {
                 PageQuery.of(request),
                 () -> bar(user));
         if (!request.getMethod().equals("POST")) {
-            // Asks now, because an error page can no longer be shown once the template is being rendered.
+            // Load eagerly, because an error page cannot be shown once the template has started rendering.
             frame.bar();
         }
         return frame;
@@ -86,7 +89,7 @@ class PageFrameAdvice implements ClusterCache {
                 health.overview().productVersion());
     }
 
-    /** Reads a choice from the request, and stores it in the session for the next pages. */
+    /** Returns a preference from the request or else the session, and stores a new value for later pages. */
     private static String preference(HttpServletRequest request, String name, String defaultValue) {
         HttpSession session = request.getSession();
         boolean isFrameForm = request.getMethod().equals("GET") && request.getParameter("frame") != null;
@@ -98,7 +101,7 @@ class PageFrameAdvice implements ClusterCache {
         return session.getAttribute("frame." + name) instanceof String saved ? saved : defaultValue;
     }
 
-    /** Synchronised, so that a change clears the cache only after a running read has stored its result. */
+    /** Synchronised, so that a change cannot clear the cache before a concurrent read has stored its stale result. */
     private synchronized Health health() {
         Health cached = cachedHealth;
         if (cached != null && clock.millis() - cached.fetchedAtMillis() < HEALTH_CACHE_MILLIS) {

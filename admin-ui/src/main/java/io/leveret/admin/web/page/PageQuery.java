@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The parameters of an address that say what its page shows: an object, a filter, an order, a span of time. */
+/** The URL query parameters that determine a page's content: an object, a filter, a sort order or a time span. */
 public record PageQuery(Map<String, String> parameters) {
-    /** The session remembers these, so links and forms need not carry them on. */
+    /** Parameters that are stored in the session, so links and forms need not repeat them. */
     private static final Set<String> SESSION_PARAMETERS = Set.of("frame", "shown", "every", "columns");
 
     /** The parameters of a POST belong to its form and are ignored. */
@@ -24,19 +24,19 @@ public record PageQuery(Map<String, String> parameters) {
         return new PageQuery(Collections.unmodifiableMap(parameters));
     }
 
-    /** The value of a parameter; empty when it is absent. */
+    /** Returns a parameter's value, or an empty string if it is absent. */
     public String value(String name) {
         return parameters.getOrDefault(name, "");
     }
 
-    /** @param names separated by spaces */
+    /** Returns the parameters except for the given space-separated names. */
     public Map<String, String> without(String names) {
         Map<String, String> remaining = new LinkedHashMap<>(parameters);
         List.of(names.split(" ", -1)).forEach(remaining::remove);
         return remaining;
     }
 
-    /** Parameters as they stand after the question mark, without empty ones. */
+    /** Encodes the parameters as a query string, omitting empty values. */
     public static String toQueryString(Map<String, String> parameters) {
         return parameters.entrySet().stream()
                 .filter(entry -> !entry.getValue().isEmpty())

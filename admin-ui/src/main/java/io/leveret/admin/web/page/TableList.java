@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of a filtered and sorted list, with the links to other pages and orders. The address has all parameters, so
- * that a page can be bookmarked.
+ * A page of a filtered and sorted list, with links for paging and sorting. The URL contains all parameters, so that a
+ * page can be bookmarked.
  *
  * @param rows the rows of this page
  * @param total the number of rows without the filter
  * @param matching the number of rows that match the filter
- * @param error what is wrong with the filter; empty when it is valid
+ * @param error the error message for an invalid filter; otherwise empty
  */
 public record TableList<T>(
         List<T> rows,
@@ -36,15 +36,15 @@ public record TableList<T>(
     static final int MAX_PAGE_SIZE = 500;
     private static final int ADJACENT_PAGE_LINKS = 3;
 
-    /** The orders by column, and the filter. */
+    /** The sort order of each column, the default column and the row filter. */
     public record Columns<T>(Map<String, Comparator<T>> sorts, String defaultSort, Filter<T> filter) {}
 
-    /** Whether a row passes the text test of the name filter, and the other parameters. */
+    /** Tests a row against the name filter and the other query parameters. */
     public interface Filter<T> {
         boolean matches(T row, Predicate<String> nameFilter, Map<String, String> parameters);
     }
 
-    /** The requested page. The parameters of a POST belong to its form and are ignored. */
+    /** Returns the requested page. The parameters of a POST belong to its form and are ignored. */
     public static <T> TableList<T> of(List<T> allRows, Columns<T> columns, HttpServletRequest request) {
         Map<String, String> parameters = PageQuery.of(request).parameters();
         String error = "";
@@ -87,13 +87,13 @@ public record TableList<T>(
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** A page that a node has filtered and cut. Its links have these parameters. */
+    /** Wraps a page that a node has already filtered and sliced. Its links carry the given parameters. */
     public static <T> TableList<T> ofPage(
             List<T> rows, int total, int matching, int page, int pageSize, Map<String, String> parameters) {
         return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
     }
 
-    /** The same page with other rows. */
+    /** Returns a copy with different rows. */
     public <R> TableList<R> withRows(List<R> newRows) {
         return new TableList<>(newRows, total, matching, page, pageSize, error, parameters, defaultSort);
     }
@@ -102,7 +102,7 @@ public record TableList<T>(
         return Math.max(1, (matching + pageSize - 1) / pageSize);
     }
 
-    /** {@code 48 queues, 1–12 shown} */
+    /** Describes the displayed range, such as {@code 48 queues, 1–12 shown}. */
     public String range(String noun) {
         int from = (page - 1) * pageSize;
         String visibleRange =
@@ -130,7 +130,7 @@ public record TableList<T>(
         return link(Map.of("sort", column, "dir", isCurrentSort && !isDescending() ? "desc" : "asc", "page", "1"));
     }
 
-    /** Like {@link #sortLink}, for numbers: the first click brings the largest to the top. */
+    /** Like {@link #sortLink}, but sorts in descending order first, for numeric columns. */
     public String largestFirstLink(String column) {
         boolean isCurrentSort = column.equals(sortColumn());
         return link(Map.of("sort", column, "dir", isCurrentSort && isDescending() ? "asc" : "desc", "page", "1"));
@@ -172,7 +172,7 @@ public record TableList<T>(
         return candidate -> candidate.contains(query);
     }
 
-    /** The number in a parameter, or the other one if it has none. */
+    /** Parses a non-negative integer, or returns the default if the text is missing or invalid. */
     public static int parseIntOrDefault(@Nullable String text, int defaultValue) {
         return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : defaultValue;
     }

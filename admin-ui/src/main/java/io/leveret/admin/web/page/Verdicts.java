@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
-/** The words and colours of verdicts, so that all pages show the same. */
+/** The labels and colours of safety verdicts, shared by all pages. */
 public final class Verdicts {
     private Verdicts() {}
 
-    /** The label of a queue. Red means that clients suffer now. */
+    /** Returns the label for a queue's verdict. Red means that clients are currently affected. */
     public static Pill pill(Verdict verdict) {
         return switch (verdict) {
             case DOWN -> Pill.of("bad", "Down");
@@ -30,12 +30,12 @@ public final class Verdicts {
         };
     }
 
-    /** The CSS class of a row; empty for none. */
+    /** Returns the CSS class of a table row, or an empty string. */
     public static String rowClass(Verdict verdict) {
         return verdict.isOutage() ? "lost" : verdict.isFine() ? "" : "risk";
     }
 
-    /** Ends a sentence that begins with "3 queues have" or "This queue has". */
+    /** Returns a phrase that completes "3 queues have" or "This queue has". */
     public static String finding(SafetyReason reason, List<QueueSafety> queues) {
         return switch (reason) {
             case NO_LEADER -> "no leader";
@@ -67,7 +67,7 @@ public final class Verdicts {
         };
     }
 
-    /** "about 120 older messages only on rabbit1@localhost" */
+    /** Returns a phrase such as "about 120 older messages only on rabbit1@localhost". */
     private static String absentMessages(List<QueueSafety> queues) {
         long knownCount = queues.stream()
                 .mapToLong(queue -> Objects.requireNonNullElse(queue.messagesAbsent(), 0L) * queue.count())
@@ -80,7 +80,7 @@ public final class Verdicts {
                 + Formats.count(knownCount, "older message") + " only on " + nodes;
     }
 
-    /** The worst that is true of the cluster, given the number of queues with each verdict. */
+    /** Returns a label for the cluster's most severe condition, given the number of queues with each verdict. */
     public static Pill summary(ClusterState cluster, Map<Verdict, Long> counts) {
         if (!cluster.hasMajority()) {
             return Pill.of("bad", "paused, no majority");

@@ -1,4 +1,4 @@
-/** Shared by the pages of the management UI: access, layout, tables, confirmations and error pages. */
+/** Shared code for the management UI's pages: access control, layout, tables, confirmations and error pages. */
 @NullMarked
 package io.leveret.admin.web.page;
 

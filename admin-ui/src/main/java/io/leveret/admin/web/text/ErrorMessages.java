@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Puts the reason of a refusal into words. Nodes give RabbitMQ's reasons, with Erlang terms, because scripts compare
- * them. Only the management UI translates them. Pure.
+ * Translates a node's error reasons into readable messages for the management UI. Nodes return RabbitMQ's reasons, with
+ * Erlang terms, because scripts compare them. Deterministic.
  */
 public final class ErrorMessages {
-    /** Applied in this order. A rule for a code matches only where a code stands, so that names stay as they are. */
+    /**
+     * Applied in order. Rules for error codes match only where a code can occur, so that object names are not
+     * rewritten.
+     */
     private static final List<Rule> RULES = List.of(
             rule("^Validation failed\\s+", ""),
             rule("<<>>", "an empty text"),
@@ -50,7 +53,7 @@ public final class ErrorMessages {
         return new Rule(Pattern.compile(pattern), replacement);
     }
 
-    /** A reason that is in words already stays as it is. */
+    /** Returns a readable message. A reason that is already readable is returned unchanged. */
     public static String inWords(String reason) {
         String text = reason.strip();
         for (Rule rule : RULES) {

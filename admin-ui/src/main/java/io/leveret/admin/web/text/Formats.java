@@ -20,19 +20,19 @@ public final class Formats {
 
     private Formats() {}
 
-    /** {@code 1,204} */
+    /** Formats an integer, such as {@code 1,204}. */
     public static String number(@Nullable Number value) {
         if (value == null) {
             return UNKNOWN;
         }
-        // A long list has thousands of small numbers, and the formatter is slow.
+        // Fast path: a long list has thousands of small numbers, and the formatter is slow.
         long longValue = value.longValue();
         return longValue >= 0 && longValue < 1_000
                 ? Long.toString(longValue)
                 : String.format(Locale.ROOT, "%,d", longValue);
     }
 
-    /** {@code 2.1 GB} */
+    /** Formats a size, such as {@code 2.1 GB}. */
     public static String bytes(@Nullable Number value) {
         if (value == null) {
             return UNKNOWN;
@@ -48,7 +48,7 @@ public final class Formats {
                 : String.format(Locale.ROOT, size < 10 ? "%.1f %s" : "%.0f %s", size, SIZE_UNITS[unit]);
     }
 
-    /** Per second: {@code 3.2}, {@code 842} */
+    /** Formats a rate per second, such as {@code 3.2} or {@code 842}. */
     public static String rate(double perSecond) {
         if (perSecond == 0) {
             return "0";
@@ -56,12 +56,12 @@ public final class Formats {
         return perSecond < 10 ? String.format(Locale.ROOT, "%.1f", perSecond) : number(Math.round(perSecond));
     }
 
-    /** {@code 42 %}, rounded down, so that 100 % means complete. */
+    /** Formats a percentage such as {@code 42 %}, rounded down so that 100 % means complete. */
     public static String percent(long part, long total) {
         return total <= 0 ? UNKNOWN : (part * 100 / total) + " %";
     }
 
-    /** {@code 41 d 3 h}, {@code 16 min}, {@code 12 s} */
+    /** Formats a duration, such as {@code 41 d 3 h}, {@code 16 min} or {@code 12 s}. */
     public static String duration(Duration duration) {
         long seconds = Math.max(0, duration.toSeconds());
         if (seconds < 60) {
@@ -76,17 +76,17 @@ public final class Formats {
         return seconds / 86_400 + " d " + seconds % 86_400 / 3600 + " h";
     }
 
-    /** {@code 2026-03-12 09:14:03}, UTC */
+    /** Formats a time in UTC, such as {@code 2026-03-12 09:14:03}. */
     public static String time(Instant instant) {
         return TIMESTAMP_FORMAT.format(instant);
     }
 
-    /** {@code 1 queue}, {@code 3 queues} */
+    /** Formats a count with its noun, such as {@code 1 queue} or {@code 3 queues}. */
     public static String count(long number, String noun) {
         return number(number) + " " + (number == 1 ? noun : noun + "s");
     }
 
-    /** An exchange's name. The default exchange has none and gets a label. */
+    /** Returns an exchange's display name, which is a placeholder for the nameless default exchange. */
     public static String exchange(String name) {
         return name.isEmpty() ? "(AMQP default)" : name;
     }

@@ -5,14 +5,14 @@ import java.util.Deque;
 import org.springframework.web.util.HtmlUtils;
 
 /**
- * Writes HTML where a template is too slow. It escapes all texts and values of attributes. The names of tags and
- * attributes must be constants. One thread.
+ * Builds HTML where a template would be too slow. All text and attribute values are escaped. Tag and attribute names
+ * must be constants. Not thread-safe.
  */
 public final class HtmlBuilder {
     private final StringBuilder buffer = new StringBuilder();
     private final Deque<String> openTags = new ArrayDeque<>();
 
-    /** @param attributes names and values in turn; one with an empty value is left out */
+    /** @param attributes alternating names and values; attributes with an empty value are omitted */
     public HtmlBuilder open(String tag, String... attributes) {
         buffer.append('<').append(tag);
         for (int i = 0; i < attributes.length; i += 2) {
@@ -38,7 +38,7 @@ public final class HtmlBuilder {
         return this;
     }
 
-    /** A whole element that holds only a text. */
+    /** Writes a complete element that contains only text. */
     public HtmlBuilder element(String tag, String text, String... attributes) {
         return open(tag, attributes).text(text).close();
     }

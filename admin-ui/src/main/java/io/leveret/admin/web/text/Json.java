@@ -7,13 +7,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Converts JSON between texts, trees and maps, for values without a record. */
+/** Converts between JSON strings, trees, maps and view records. */
 public final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private Json() {}
 
-    /** The tree of a text. A text that is not JSON becomes a JSON string. */
+    /** Parses a string into a tree. Invalid JSON yields a string node with the original text. */
     public static JsonNode parse(String text) {
         try {
             return MAPPER.readTree(text);
@@ -22,12 +22,10 @@ public final class Json {
         }
     }
 
-    /** The tree of a view. */
     public static JsonNode toTree(@Nullable Object view) {
         return MAPPER.valueToTree(view);
     }
 
-    /** The view that a tree stands for. */
     public static <T> T fromTree(JsonNode tree, Class<T> type) {
         return MAPPER.treeToValue(tree, type);
     }
@@ -36,7 +34,7 @@ public final class Json {
         return MAPPER.writeValueAsString(value);
     }
 
-    /** The fields of an object, in order; empty for any other value. */
+    /** Parses a JSON object into an ordered map. Returns an empty map for any other JSON value. */
     public static Map<String, Object> parseObject(@Nullable String text) {
         Map<String, Object> fields = new LinkedHashMap<>();
         if (text != null && !text.isBlank() && MAPPER.readValue(text, Object.class) instanceof Map<?, ?> map) {

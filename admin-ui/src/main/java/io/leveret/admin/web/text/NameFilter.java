@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Filters the names of one list by a regular expression. A costly expression takes milliseconds for a name, and a list
- * may have a hundred thousand, so that the whole list has a time limit. One thread.
+ * Filters the names of one list by a regular expression. An expensive expression takes milliseconds per name, and a
+ * list may have a hundred thousand names, so the whole list has a time limit. Not thread-safe.
  */
 public final class NameFilter implements Predicate<String> {
     static final long TIME_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -27,7 +27,7 @@ public final class NameFilter implements Predicate<String> {
         this.startNanos = nanoTime.getAsLong();
     }
 
-    /** @throws IllegalArgumentException when the time is over */
+    /** @throws IllegalArgumentException if the time limit is exceeded */
     @Override
     public boolean test(String name) {
         if (nanoTime.getAsLong() - startNanos > TIME_LIMIT_NANOS) {

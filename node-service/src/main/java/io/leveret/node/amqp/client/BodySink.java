@@ -1,6 +1,6 @@
 package io.leveret.node.amqp.client;
 
-/** Takes the body of one delivery, on the thread that reads the connection. */
+/** Receives the body of one delivery, on the connection's reader thread. */
 public interface BodySink {
     BodySink DISCARD = new BodySink() {
         @Override
@@ -10,7 +10,7 @@ public interface BodySink {
         public void complete() {}
     };
 
-    /** @param bytes valid until this returns */
+    /** Appends a chunk of the body. {@code bytes} is valid only during the call. */
     void write(byte[] bytes, int offset, int length);
 
     void complete();

@@ -3,31 +3,33 @@ package io.leveret.node.amqp.client;
 import io.leveret.node.amqp.wire.Method;
 import org.jspecify.annotations.Nullable;
 
-/** Hears what the broker sends unasked, on the thread that reads for all channels. It must not block. */
+/** Receives a channel's asynchronous events on the reader thread that all channels share. Must not block. */
 public interface ChannelListener {
     ChannelListener NONE = new ChannelListener() {};
 
     /**
-     * A delivery begins. Only this method may block, while it has no room, and briefly enough for heartbeats.
+     * Called when a delivery starts. This is the only method that may block, while it waits for capacity, and only
+     * briefly so as not to delay heartbeats.
      *
-     * @return null if no room for its body has come: the connection is not read, and this is asked again
+     * @return the sink for the body, or null if there is no capacity yet, in which case reading pauses and the call is
+     *     retried
      */
     default @Nullable BodySink onDelivery(Delivery delivery, byte[] properties) {
         return BodySink.DISCARD;
     }
 
-    /** A delivery that this node cannot take. It stays unacknowledged. */
+    /** Called for a delivery that this node cannot accept. It stays unacknowledged. */
     default void onDeliverySkipped(long tag, String reason) {}
 
-    /** A basic.ack, basic.nack, basic.return or basic.cancel. */
+    /** Called for a basic.ack, basic.nack, basic.return or basic.cancel. */
     default void onNotification(Method method) {}
 
-    /** The broker accepts no publishes now (true), or accepts them again. */
+    /** Called when the remote broker blocks or unblocks publishing. */
     default void onBlockedChanged(boolean isBlocked) {}
 
-    /** All publishes so far are written to the socket. On the thread that writes. */
+    /** Called on the writer thread when all pending publishes have been written to the socket. */
     default void onPublishesWritten() {}
 
-    /** Not called after {@link ClientChannel#close}. Any thread. */
+    /** Called from any thread when the channel fails, but not after {@link ClientChannel#close}. */
     default void onChannelClosed(ClientException reason) {}
 }

@@ -2,24 +2,24 @@ package io.leveret.node.amqp.client;
 
 import java.io.IOException;
 
-/** What a channel needs of its connection. Any thread. */
+/** The connection operations that a channel depends on. Thread-safe. */
 interface ChannelTransport {
     @FunctionalInterface
     interface WriteTask {
         void writeTo(FrameSocket socket) throws IOException;
     }
 
-    /** Writes in the order of the calls, without blocking. A failure ends the connection. */
+    /** Queues a write without blocking. Writes run in call order, and a failure closes the connection. */
     void enqueueWrite(WriteTask task);
 
     int maxFrame();
 
-    /** Whether the broker has stopped reading because of an alarm. */
+    /** Returns whether the remote broker has stopped reading because of an alarm. */
     boolean isBlocked();
 
-    /** When the connection ends, what the broker has not read is discarded. */
+    /** Makes the connection close with a TCP reset, which discards data that the remote broker has not read. */
     void resetOnClose();
 
-    /** Frees the number of a channel that both sides have closed. */
+    /** Releases the number of a channel that both sides have closed. */
     void releaseChannel(int number, ClientChannel channel);
 }

@@ -22,12 +22,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A channel to another broker. Any thread. */
+/** A channel to another broker. Thread-safe. */
 public final class ClientChannel implements AutoCloseable {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The class id, the weight and the body size. */
+    /** Size of the content header fields before the properties: class id, weight and body size. */
     private static final int HEADER_PREFIX_BYTES = 12;
 
     private static final int MAX_REPLICATION_RESPONSE_BYTES = 128 << 20;
@@ -36,7 +36,7 @@ public final class ClientChannel implements AutoCloseable {
     private final int number;
     private final ChannelListener listener;
     private final IncomingContent content;
-    /** The broker answers in the order of the requests. Guarded by this, like {@link #failure}. */
+    /** Pending requests, in the order in which the broker responds. Guarded by this, like {@link #failure}. */
     private final Queue<CompletableFuture<Method>> pendingRequests = new ArrayDeque<>();
 
     private final CompletableFuture<Boolean> closeFuture = new CompletableFuture<>();
@@ -44,7 +44,7 @@ public final class ClientChannel implements AutoCloseable {
     private final AtomicLong unsentBytes = new AtomicLong();
     private volatile boolean isAbandoned;
 
-    /** The parts of a replication answer so far. The reader's thread. */
+    /** The fragments of a replication response received so far. Accessed only by the reader thread. */
     private @Nullable ByteArrayOutputStream partialResponse;
 
     ClientChannel(ChannelTransport connection, int number, ChannelListener listener, int maxMessageBytes) {
@@ -77,7 +77,7 @@ public final class ClientChannel implements AutoCloseable {
         return response;
     }
 
-    /** Sends the request of a replication link, and waits for its answer. */
+    /** Sends a replication request, and waits for the response. */
     public byte[] replicate(byte[] request) throws ClientException {
         List<ReplicationMethod> fragments = ReplicationMethod.split(request);
         fragments.subList(0, fragments.size() - 1).forEach(this::enqueue);
@@ -87,12 +87,12 @@ public final class ClientChannel implements AutoCloseable {
         throw new ClientException("unexpected response from the remote broker to a replication request");
     }
 
-    /** Sends a request, and waits for its answer. */
+    /** Sends a request, and waits for the response. */
     public Method call(Method request) throws ClientException {
         return awaitResponse(sendRequest(request));
     }
 
-    /** Waits for the result of {@link #sendRequest}. The channel is closed if there is none. */
+    /** Waits for the result of {@link #sendRequest}. Closes the channel if no response arrives. */
     public Method awaitResponse(CompletableFuture<Method> request) throws ClientException {
         try {
             return await(request, RESPONSE_TIMEOUT);
@@ -128,7 +128,7 @@ public final class ClientChannel implements AutoCloseable {
         }
     }
 
-    /** The largest properties that fit into a frame of this connection. */
+    /** Returns the maximum size of message properties that fit into one frame of this connection. */
     public int maxPropertyBytes() {
         return FrameEncoder.maxPayloadBytes(connection.maxFrame()) - HEADER_PREFIX_BYTES;
     }
@@ -150,12 +150,12 @@ public final class ClientChannel implements AutoCloseable {
         });
     }
 
-    /** The size of the publishes that are not written to the socket yet. */
+    /** Returns the size of the publishes not yet written to the socket. */
     public long unsentBytes() {
         return unsentBytes.get();
     }
 
-    /** Closes the channel, and withdraws its publishes as far as possible, because their source will deliver them again. */
+    /** Closes the channel and drops its unsent publishes where possible, since their source will redeliver them. */
     public void abandon() {
         isAbandoned = true;
         if (connection.isBlocked()) {
@@ -187,7 +187,7 @@ public final class ClientChannel implements AutoCloseable {
             enqueue(new ChannelMethod.CloseOk());
             wasOpen = fail(reason);
         }
-        // If both sides close at once, the broker's close-ok is still to come.
+        // If both sides closed simultaneously, the broker's close-ok is still outstanding.
         if (wasOpen) {
             connection.releaseChannel(number, this);
             closeFuture.complete(true);
@@ -239,7 +239,7 @@ public final class ClientChannel implements AutoCloseable {
         }
     }
 
-    /** @return whether the channel was open until now */
+    /** Fails the pending requests, and returns whether the channel was still open. */
     private synchronized boolean fail(ClientException reason) {
         if (failure != null) {
             return false;
@@ -250,7 +250,7 @@ public final class ClientChannel implements AutoCloseable {
         return true;
     }
 
-    /** The connection has ended. */
+    /** Marks the channel as closed without a close handshake, typically because the connection has closed. */
     void terminate(ClientException reason) {
         closeFuture.complete(true);
         if (fail(reason)) {
@@ -264,7 +264,7 @@ public final class ClientChannel implements AutoCloseable {
         }
     }
 
-    /** Waits until the broker has requeued the unacknowledged messages, but not for long. */
+    /** Closes the channel, and waits briefly for the broker to requeue the unacknowledged messages. */
     @Override
     public void close() {
         initiateClose();

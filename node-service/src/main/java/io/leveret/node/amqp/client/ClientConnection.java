@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to another broker. One thread reads, and calls the listeners of the channels. It never writes, because a
- * broker with an alarm stops reading: another thread writes everything, so no caller blocks in a write. Any thread.
+ * A connection to another broker. The reader thread calls the channels' listeners, and never writes, because a broker
+ * with an alarm stops reading. A separate thread does all the writing, so that no caller blocks on a write.
+ * Thread-safe.
  */
 public final class ClientConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
@@ -46,7 +47,7 @@ public final class ClientConnection implements AutoCloseable {
     private final ChannelTransport transport = new ConnectionTransport();
     private final AtomicBoolean isHeartbeatPending = new AtomicBoolean();
     private volatile boolean isBlocked;
-    /** The channel whose content header was the last frame. The reader's thread. */
+    /** The channel that just received a content header, and must admit the body. Accessed only by the reader thread. */
     private @Nullable ClientChannel channelAwaitingAdmission;
 
     private ClientConnection(
@@ -60,8 +61,8 @@ public final class ClientConnection implements AutoCloseable {
     /**
      * Connects and logs in. Blocks.
      *
-     * @param name what the other broker shows as the name of the connection
-     * @param maxMessageBytes a larger delivery is not read into memory
+     * @param name the connection name that the remote broker displays
+     * @param maxMessageBytes the maximum message size; larger deliveries are not read into memory
      */
     public static ClientConnection open(ClientSettings settings, String name, int maxMessageBytes, NodeClock clock)
             throws ClientException {
@@ -91,7 +92,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** The name that the broker gives itself; empty when it gives none. */
+    /** Returns the cluster name reported by the remote broker, or an empty string if it reports none. */
     public String clusterName() {
         return negotiated.clusterName();
     }
@@ -108,7 +109,7 @@ public final class ClientConnection implements AutoCloseable {
         return !closeReason.isDone();
     }
 
-    /** Blocks. */
+    /** Opens a channel, blocking until the broker confirms it. */
     public ClientChannel openChannel(ChannelListener listener) throws ClientException {
         for (int number = 1; number <= negotiated.channelMax(); number++) {
             if (channels.containsKey(number)) {
@@ -186,7 +187,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** @return false if the broker was silent */
+    /** Reads and decodes available input. Returns false if the read timed out. */
     private boolean tryRead(FrameDecoder decoder) throws IOException {
         if (channelAwaitingAdmission != null
                 && !channelAwaitingAdmission.content().admit()) {
@@ -265,7 +266,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** Waits for the other broker's answer only briefly. */
+    /** Closes the connection, waiting only briefly for the remote broker's close-ok. */
     @Override
     public void close() {
         Method close = new ConnectionMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0);

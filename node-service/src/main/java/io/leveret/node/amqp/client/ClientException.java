@@ -2,7 +2,7 @@ package io.leveret.node.amqp.client;
 
 import io.leveret.node.amqp.wire.ReplyCode;
 
-/** The other broker has refused something, or the connection has failed. The message never has a password. */
+/** Thrown when the remote broker refuses a request or the connection fails. The message never contains a password. */
 public final class ClientException extends Exception {
     private final int channelReplyCode;
     private final boolean isLoginRefused;
@@ -21,12 +21,12 @@ public final class ClientException extends Exception {
         this.isLoginRefused = isLoginRefused;
     }
 
-    /** Whether the broker has closed only the channel. */
+    /** Returns whether the broker closed only the channel, and not the connection. */
     public boolean isChannelError() {
         return channelReplyCode != 0;
     }
 
-    /** Whether the broker does not let this user into the vhost. */
+    /** Returns whether the broker refused the login or access to the vhost. */
     public boolean isLoginRefused() {
         return isLoginRefused;
     }

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach another broker and log in.
+ * The settings for connecting and logging in to another broker.
  *
- * @param mechanisms SASL mechanisms in upper case, the preferred one first
- * @param heartbeatSeconds like the two limits after it, 0 accepts the broker's proposal
+ * @param mechanisms SASL mechanisms in upper case, in order of preference
+ * @param heartbeatSeconds 0 accepts the broker's proposal, as it does for {@code channelMax} and {@code frameMax}
  * @param tls null for a plain connection
  */
 public record ClientSettings(
@@ -25,7 +25,7 @@ public record ClientSettings(
         @Nullable ClientTls tls) {
     public static final List<String> MECHANISMS = List.of("PLAIN", "AMQPLAIN", "EXTERNAL");
 
-    /** Without the password: the text of a record is what logs show. */
+    /** Omits the password, because the result appears in logs. */
     @Override
     public String toString() {
         return host + ":" + port;

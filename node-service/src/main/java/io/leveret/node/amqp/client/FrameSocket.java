@@ -17,9 +17,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 
-/** A socket that carries frames. One thread reads, one writes, and any may close. */
+/** A socket that reads and writes frames. One thread may read, one may write, and any thread may close it. */
 final class FrameSocket {
-    /** RabbitMQ sends a content header whole, even if it is larger than the negotiated frame size. */
+    /** Maximum incoming frame size. RabbitMQ never splits a content header, even if it exceeds the negotiated size. */
     static final int MAX_INCOMING_FRAME_BYTES = 4 << 20;
 
     private static final int READ_BUFFER_BYTES = 32 << 10;
@@ -57,12 +57,12 @@ final class FrameSocket {
         return tcpSocket.getLocalPort();
     }
 
-    /** @param millis after which {@link #decodeNext} throws {@link SocketTimeoutException}; 0 for never */
+    /** Sets the time after which {@link #decodeNext} throws {@link SocketTimeoutException}; 0 disables it. */
     void setReadTimeout(int millis) throws IOException {
         tcpSocket.setSoTimeout(millis);
     }
 
-    /** Decodes one frame, or else waits for more bytes. */
+    /** Decodes one frame if it is buffered, and otherwise blocks to read more bytes. */
     void decodeNext(FrameDecoder decoder) throws IOException {
         if (!decoder.decodeNext(readBuffer)) {
             readBuffer.discardSomeReadBytes();
@@ -88,7 +88,7 @@ final class FrameSocket {
         out.write(frames);
     }
 
-    /** Blocks while the other side does not read. */
+    /** Writes a method with its content. Blocks while the peer is not reading. */
     void write(int channel, Method method, Message message, int maxFrameBytes) throws IOException {
         byte[] body = message.body();
         int maxPayloadBytes = FrameEncoder.maxPayloadBytes(maxFrameBytes);
@@ -106,12 +106,12 @@ final class FrameSocket {
         } while (offset < body.length);
     }
 
-    /** Lets {@link #close} reset the connection, instead of leaving unsent bytes to the kernel. */
+    /** Makes {@link #close} reset the connection, so that the kernel discards unsent bytes. */
     void resetOnClose() throws IOException {
         tcpSocket.setSoLinger(true, 0);
     }
 
-    /** Closes the socket below TLS, whose own close would wait for a blocked writer. */
+    /** Closes the underlying TCP socket, because closing the TLS socket would wait for a blocked writer. */
     void close() {
         try {
             tcpSocket.close();

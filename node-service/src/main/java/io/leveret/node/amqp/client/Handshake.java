@@ -20,7 +20,7 @@ import java.util.Queue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Logs in on a new socket, and negotiates the limits of the connection. One thread, which it blocks. */
+/** Logs in on a new socket and negotiates the connection's limits. Blocks the calling thread. Not thread-safe. */
 final class Handshake implements FrameSink {
     private static final int MAX_CHANNELS = 2_047;
     private static final int MAX_FRAME_BYTES = 128 << 10;
@@ -33,7 +33,7 @@ final class Handshake implements FrameSink {
             "connection.blocked",
             "authentication_failure_close");
 
-    /** @param clusterName the name that the broker gives itself; empty when it gives none */
+    /** The result of the negotiation. {@code clusterName} is empty if the broker reports none. */
     record NegotiatedSettings(String clusterName, int channelMax, int frameMax, int heartbeatSeconds) {}
 
     private final FrameSocket socket;
@@ -46,7 +46,7 @@ final class Handshake implements FrameSink {
         this.settings = settings;
     }
 
-    /** @param connectionName what the other broker shows as the name of the connection */
+    /** Performs the handshake. {@code connectionName} is the connection name that the remote broker displays. */
     NegotiatedSettings perform(String connectionName) throws IOException, ClientException {
         socket.write(ProtocolHeader.supportedHeader());
         ConnectionMethod.Start start = expect(ConnectionMethod.Start.class);
@@ -67,7 +67,7 @@ final class Handshake implements FrameSink {
         return negotiated;
     }
 
-    /** 0 stands for no limit. */
+    /** Returns the lower of two limits, where 0 means unlimited. */
     private static int lowerLimit(int first, int second) {
         return first <= 0 || second <= 0 ? Math.max(first, second) : Math.min(first, second);
     }

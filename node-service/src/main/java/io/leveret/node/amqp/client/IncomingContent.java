@@ -8,16 +8,16 @@ import io.leveret.node.broker.message.PropertyIndex;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the content of the deliveries of one channel to its listener, and skips other content. The reader's thread. */
+/** Passes one channel's delivery content to its listener, and skips other content. Owned by the reader thread. */
 final class IncomingContent {
     private static final int PERSISTENT = 2;
 
     private final ChannelListener listener;
     private final int maxBodyBytes;
     private BasicMethod.@Nullable Deliver delivery;
-    /** Null unless the listener has had no room for it yet. */
+    /** The header of a delivery that the listener has not yet accepted, or null. */
     private @Nullable Header pendingHeader;
-    /** Null while content is skipped. */
+    /** The destination of the current body, or null while content is being skipped. */
     private @Nullable BodySink sink;
 
     private int remainingBytes;
@@ -66,7 +66,7 @@ final class IncomingContent {
                 properties);
     }
 
-    /** Follows each header. @return false if it must be called again before the next frame */
+    /** Offers the pending delivery to the listener. Returns false if this must be retried before the next frame. */
     boolean admit() {
         Header header = pendingHeader;
         if (header != null) {

@@ -24,18 +24,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One AMQP channel. Used on the connection's event loop.
+ * One AMQP channel. Owned by the connection's event loop.
  *
  * <ul>
- *   <li><em>Open</em>: {@link ChannelCommands} runs its commands. While one waits, such as queue.declare, other channels
- *       continue.
- *   <li><em>Closing</em>: the server has sent channel.close after an error. It discards everything until the client
- *       answers with channel.close-ok.
- *   <li><em>Closed</em>: the channel has ended, and its number is free.
+ * <li><em>Open</em>: {@link ChannelCommands} runs its commands. While one waits, such as queue.declare, other channels
+ *     continue.
+ * <li><em>Closing</em>: the server has sent channel.close after an error. It discards everything until the client
+ *     responds with channel.close-ok.
+ * <li><em>Closed</em>: the channel is closed, and its number can be reused.
  * </ul>
  */
 final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
-    /** The command that ends the channel after all others, when the client has closed its connection. */
+    /** Sentinel that closes the channel after all earlier commands, once the client has closed the connection. */
     private static final Object CLOSE_COMMAND = new Object();
 
     private final int number;
@@ -53,7 +53,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     /** Class and method id of the running command, for channel.close. */
     private int currentMethodId;
 
-    /** The publish that is being received, if it asks for the flag {@code immediatePublish}. */
+    /** The publish being received, if it has the unsupported {@code immediatePublish} flag; otherwise null. */
     private BasicMethod.@Nullable Publish immediatePublish;
 
     private String lastQueue = "";
@@ -100,7 +100,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         return context.name() + " (" + number + ")";
     }
 
-    /** A method frame of this channel. */
+    /** Handles a method frame on this channel. */
     void onMethod(Method method) {
         if (state == State.OPEN) {
             assembler.checkMethodAllowed();
@@ -151,7 +151,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         }
     }
 
-    /** The client has closed its connection: the channel ends after the commands that came before. */
+    /** Closes the channel after its pending commands. Called when the client closes the connection. */
     void closeAfterPendingCommands() {
         isConnectionClosing = true;
         if (state == State.OPEN) {
@@ -219,14 +219,14 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
 
     private void onClientClose() {
         shutDown(State.CLOSED);
-        // At the end of this batch the queues get their unacked messages back. Then other connections may find them.
+        // Send close-ok after this batch has requeued the unacked messages, so other connections can see them.
         context.executor().atEndOfBatch(() -> {
             write(new ChannelMethod.CloseOk());
             connection.onChannelReleased(number);
         });
     }
 
-    /** The connection ends: closes the channel without telling the client. */
+    /** Closes the channel without notifying the client, because the connection is closing. */
     void terminate() {
         if (state == State.OPEN) {
             shutDown(State.CLOSED);

@@ -3,27 +3,27 @@ package io.leveret.node.amqp.server;
 import io.leveret.node.amqp.wire.AmqpException;
 import io.leveret.node.clients.IncomingBodies;
 
-/** A connection as its channels see it, beyond its {@code ConnectionContext}. Used on its event loop. */
+/** The connection operations that channels need beyond {@code ConnectionContext}. Owned by the event loop. */
 interface AmqpConnection {
     FrameOutput frameOutput();
 
     IncomingBodies bodies();
 
-    /** Logs why a body got no memory or lost it, once for each connection. */
+    /** Logs why a body was denied memory or lost its reservation, at most once per connection. */
     void logRefusedBody(String reason);
 
-    /** What the client has said about itself. */
+    /** Returns the handshake, which holds the client's properties and capabilities. */
     Handshake handshake();
 
     /** Closes the connection because of an error on a channel. */
     void fail(AmqpException error);
 
-    /** Whether the socket is closed. The exclusive queues are being deleted then. Any thread. */
+    /** Returns whether the socket is closed and exclusive queues are being deleted. May be called from any thread. */
     boolean isDisconnected();
 
-    /** The client is the replication link of another cluster. @return what answers it */
+    /** Marks the connection as another cluster's replication link, and returns the handler for its requests. */
     ReplicationRequestHandler markAsReplicationLink();
 
-    /** A channel has ended: its number is free. */
+    /** Called when a channel has closed and its number can be reused. */
     void onChannelReleased(int channel);
 }

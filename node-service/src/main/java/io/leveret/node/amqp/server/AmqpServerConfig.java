@@ -11,18 +11,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of the AMQP listeners.
  *
- * @param addresses where to listen without TLS; port 0 takes a free one
+ * @param addresses the addresses to listen on without TLS; port 0 selects a free port
  * @param clusterName shown in the server properties while the cluster has no name
- * @param version of the product
- * @param ownerPrefix prefix of the ids of connections; it differs for each start of each node, so that the ids are
- *     unique
- * @param channelMax channels per connection, offered to clients
- * @param heartbeatSeconds offered to clients; 0: none
- * @param mechanisms for logging in; EXTERNAL needs a client certificate
- * @param settleTimeoutMillis a channel is closed when a delivery stays unsettled for longer; 0: never
- * @param limits of the whole node
- * @param tls the listener with TLS; null when there is none
- * @param proxies who must send a header of the PROXY protocol; null: the protocol is off
+ * @param version the product version
+ * @param ownerPrefix the prefix of connection ids; it differs for each start of each node, so that the ids are unique
+ * @param channelMax the maximum number of channels per connection, offered to clients
+ * @param heartbeatSeconds the heartbeat offered to clients; 0 for none
+ * @param mechanisms the SASL mechanisms; EXTERNAL needs a client certificate
+ * @param settleTimeoutMillis a channel is closed if a delivery stays unsettled for longer; 0 for no limit
+ * @param limits the node-wide limits
+ * @param tls the TLS listener; null if there is none
+ * @param proxies the peers that must send a PROXY protocol header; null if the protocol is disabled
  */
 public record AmqpServerConfig(
         List<InetSocketAddress> addresses,
@@ -37,9 +36,9 @@ public record AmqpServerConfig(
         ServerLimits limits,
         @Nullable TlsConfig tls,
         @Nullable Networks proxies) {
-    /** The mechanisms for logging in that clients can use: all by default. */
+    /** The supported SASL mechanisms, all of which are enabled by default. */
     public static final Set<String> MECHANISMS = Set.of("PLAIN", "AMQPLAIN", "EXTERNAL");
 
-    /** Offered to clients, as by RabbitMQ. */
+    /** The frame_max offered to clients, which is the same as RabbitMQ's. */
     static final int MAX_FRAME_BYTES = 131_072;
 }

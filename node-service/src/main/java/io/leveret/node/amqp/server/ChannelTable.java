@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channels of one open connection, by number. Used on the connection's event loop. Bound: the negotiated
+ * The channels of one open connection, by number. Owned by the connection's event loop. Bound: the negotiated
  * channel_max.
  */
 final class ChannelTable {
@@ -24,7 +24,7 @@ final class ChannelTable {
     private final ConnectionContext context;
     private final AmqpConnection connection;
     private final int maxChannel;
-    /** For queues without a timeout of their own. 0: deliveries may stay unsettled for ever. */
+    /** Default timeout for queues that do not define their own; 0 for no limit. */
     private final long settleTimeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
@@ -56,7 +56,7 @@ final class ChannelTable {
         }
     }
 
-    /** @throws AmqpException when no channel of this number is open */
+    /** @throws AmqpException if no channel with this number is open */
     AmqpChannel get(int number) {
         AmqpChannel channel = channels.get(number);
         if (channel == null) {
@@ -78,7 +78,7 @@ final class ChannelTable {
         channel.openChannel().awaitAdmission(() -> channel.send(new ChannelMethod.OpenOk()));
     }
 
-    /** One timer serves all channels. It runs only while there is one. */
+    /** Schedules the timeout check. All channels share one timer, which runs only while a channel is open. */
     private void scheduleTimeouts() {
         if (timer == null && !channels.isEmpty()) {
             timer = context.executor()
@@ -96,7 +96,7 @@ final class ChannelTable {
         return AmqpException.connection(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
     }
 
-    /** A channel has ended. */
+    /** Called when a channel has closed. */
     void onChannelReleased(int number) {
         AmqpChannel removed = channels.remove(number);
         if (removed != null) {
@@ -110,9 +110,9 @@ final class ChannelTable {
     }
 
     /**
-     * Ends each channel after its last command, without a channel.close.
+     * Closes each channel after its pending commands, without sending channel.close.
      *
-     * @param callback runs when all have ended, perhaps at once
+     * @param callback runs when all channels are closed, possibly before this method returns
      */
     void closeAfterPendingCommands(Runnable callback) {
         List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
@@ -124,7 +124,7 @@ final class ChannelTable {
         }
     }
 
-    /** Ends all channels at once, without a channel.close. */
+    /** Closes all channels immediately, without sending channel.close. */
     void terminate() {
         if (timer != null) {
             timer.cancel();
@@ -139,7 +139,7 @@ final class ChannelTable {
         });
     }
 
-    /** The socket accepts more bytes again. */
+    /** Called when the socket becomes writable again. */
     void onWritable() {
         channels.values().forEach(AmqpChannel::onWritable);
     }

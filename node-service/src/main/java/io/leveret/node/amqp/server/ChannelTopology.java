@@ -17,8 +17,8 @@ import io.leveret.node.clients.channel.DirectReplies;
 import io.leveret.node.clients.channel.OpenChannel;
 
 /**
- * Declares, binds and deletes exchanges and queues for a channel. Checks permissions and answers the client; {@link
- * io.leveret.node.broker.vhost.VirtualHost} has the rules. Used on the connection's event loop.
+ * Declares, binds and deletes exchanges and queues for a channel. Checks permissions and replies to the client, while
+ * {@link io.leveret.node.broker.vhost.VirtualHost} implements the rules. Owned by the connection's event loop.
  */
 final class ChannelTopology {
     private final AmqpChannelContext channel;
@@ -109,8 +109,8 @@ final class ChannelTopology {
     }
 
     /**
-     * Answers a declare of a direct reply-to address, by which a server finds out whether the client still waits for
-     * its answer.
+     * Handles a declare of a direct reply-to address, which an RPC server uses to check that the requester is still
+     * waiting.
      */
     private void inspectReplyAddress(QueueMethod.Declare method, String name) {
         channel.await(replies.addressExists(name), exists -> {
@@ -149,7 +149,7 @@ final class ChannelTopology {
                 ignored -> channel.send(new QueueMethod.UnbindOk()));
     }
 
-    /** The binding key is the name of the queue when the client gives neither queue nor key. */
+    /** Returns the binding key, which defaults to the queue name if the client gives neither a queue nor a key. */
     private static String bindingKey(String requestedQueue, String queue, String routingKey) {
         return requestedQueue.isEmpty() && routingKey.isEmpty() ? queue : routingKey;
     }

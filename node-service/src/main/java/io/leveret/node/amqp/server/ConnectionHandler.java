@@ -45,14 +45,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client connection, with its {@link ConnectionState}. Used on the event loop of its socket. */
+/** Handles one AMQP client connection, driven by a {@link ConnectionState}. Owned by its socket's event loop. */
 final class ConnectionHandler
         implements ClientProtocol.Connection, FrameSink, Handshake.Host, AmqpConnection, OpenConnection {
     static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
     static final int CLOSE_TIMEOUT_SECONDS = 10;
-    /** Clients give up waiting for close-ok after some seconds. */
+    /** Time limit for completing a client's close, because clients wait only a few seconds for close-ok. */
     private static final long CLIENT_CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** The delay before a refused client is disconnected: it slows down the guessing of passwords. */
+    /** Delay before a refused client is disconnected, to slow down password guessing. */
     private static final long DROP_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
@@ -205,7 +205,7 @@ final class ConnectionHandler
             }
             case CLOSING, CLIENT_CLOSED -> onMethodWhileClosing(channel, method);
             default -> {
-                // the connection is ending
+                // the connection is closing
             }
         }
     }
@@ -244,7 +244,7 @@ final class ConnectionHandler
         handshake.clientLogin().updateSecret(this, activeContext, update.newSecret(), onResult, onCheckFailed);
     }
 
-    /** Deletes the exclusive queues before close-ok, because the client may declare them again at once. */
+    /** Deletes the exclusive queues before sending close-ok, because the client may redeclare them immediately. */
     private void onChannelsClosed() {
         closeChannels();
         ConnectionContext activeContext = Objects.requireNonNull(context, "leaving without having entered");
@@ -256,18 +256,18 @@ final class ConnectionHandler
 
     private void completeClientClose() {
         if (state == ConnectionState.CLIENT_CLOSING && channels().hasHeldPublishes()) {
-            // A client without confirms takes close-ok as a sign that its publishes were routed.
+            // Send no close-ok, which a client without confirms would take to mean that its publishes were routed.
             drop("was closed while its publishes waited for this node to reach a majority");
         } else if (state == ConnectionState.CLIENT_CLOSING) {
             state = ConnectionState.CLIENT_CLOSED;
-            closeChannels(); // the commands of some may have taken too long
+            closeChannels(); // some channels may still have commands pending after the timeout
             scheduleSocketClose();
-            // By then the queues have what this batch gave back to them, and the channels have answered.
+            // By the end of the batch, the unacked messages are requeued and the channels have sent their replies.
             executor.atEndOfBatch(() -> send(new ConnectionMethod.CloseOk()));
         }
     }
 
-    /** Leaves it to the client to close the socket, for {@link #CLOSE_TIMEOUT_SECONDS}. */
+    /** Gives the client {@link #CLOSE_TIMEOUT_SECONDS} to close the socket before the server does. */
     private void scheduleSocketClose() {
         timeout.cancel();
         timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS));
@@ -403,7 +403,7 @@ final class ConnectionHandler
             }
             case HANDSHAKE -> drop(Handshake.INCOMPLETE_HANDSHAKE_REASON + " (" + error.replyText() + ")");
             default -> {
-                // the connection is ending already
+                // the connection is already closing
             }
         }
     }
@@ -483,7 +483,7 @@ final class ConnectionHandler
         }
     }
 
-    /** Its unacknowledged deliveries are not requeued meanwhile, so the time is short. */
+    /** Kept short, because the connection's unacknowledged deliveries are not requeued while it drains. */
     @Override
     public long drainTimeoutNanos(boolean hasBufferedBytes) {
         return readingGate.hasPausedInput(hasBufferedBytes) ? CLIENT_CLOSE_TIMEOUT_NANOS : 0;
@@ -520,7 +520,7 @@ final class ConnectionHandler
         disconnectFuture.complete(null);
     }
 
-    /** Ends the channels and releases the permit of the connection, before the client is told of the close. */
+    /** Closes the channels and releases the connection's permit, before the client is notified of the close. */
     private void closeChannels() {
         handshake.clientLogin().release();
         if (channels != null) {

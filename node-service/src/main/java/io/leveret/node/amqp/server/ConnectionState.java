@@ -1,19 +1,22 @@
 package io.leveret.node.amqp.server;
 
-/** The states of a {@link ConnectionHandler}, in the order in which a connection may have them. */
+/** The states of a {@link ConnectionHandler}, in the order in which a connection may pass through them. */
 enum ConnectionState {
-    /** The client has to send the protocol header, within {@link ConnectionHandler#HANDSHAKE_TIMEOUT_SECONDS}. */
+    /**
+     * Waiting for the protocol header, which must arrive within {@link ConnectionHandler#HANDSHAKE_TIMEOUT_SECONDS}.
+     */
     HEADER,
-    /** See {@link Handshake}. This counts into the time for the header. */
+    /** The {@link Handshake} is in progress. It shares its timeout with the protocol header. */
     HANDSHAKE,
     /** Channels may be open. The {@code ReadingGate} bounds how much is read. */
     RUNNING,
     /** The client has sent connection.close. Its earlier commands complete, and its exclusive queues are deleted. */
     CLIENT_CLOSING,
     /**
-     * The client has close-ok, and should close the socket within {@link ConnectionHandler#CLOSE_TIMEOUT_SECONDS}. Until
-     * then every further connection.close is answered. Several threads of a client may close its connection at once: if
-     * the socket closed with the first close-ok, the others would report a lost connection.
+     * The server has sent close-ok, and the client should close the socket within
+     * {@link ConnectionHandler#CLOSE_TIMEOUT_SECONDS}. Until then, each further connection.close gets a close-ok too.
+     * Several client threads may close a connection concurrently, and if the socket closed after the first close-ok,
+     * the others would report a lost connection.
      */
     CLIENT_CLOSED,
     /**
@@ -21,7 +24,7 @@ enum ConnectionState {
      * ConnectionHandler#CLOSE_TIMEOUT_SECONDS} at most.
      */
     CLOSING,
-    /** Nothing is read, and the socket closes soon. */
+    /** Input is discarded, and the socket is about to be closed. */
     DROPPED,
     /** The socket is closed. */
     DISCONNECTED

@@ -56,7 +56,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         this.errorHandler = errorHandler;
     }
 
-    /** Whether the frames of a publish are incomplete. */
+    /** Returns whether a publish is partially assembled. */
     boolean isAssembling() {
         return method != null;
     }
@@ -73,7 +73,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         }
     }
 
-    /** @return the complete publish when the message has no body, otherwise null */
+    /** Handles a content header. Returns the complete publish if the message has no body, otherwise null. */
     @Nullable
     IncomingPublish onHeader(int classId, long bodySize, byte[] properties) {
         if (method == null) {
@@ -101,7 +101,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         return null;
     }
 
-    /** @return the complete publish when this was its last body frame, otherwise null */
+    /** Handles a body frame. Returns the complete publish if this was the last frame, otherwise null. */
     @Nullable
     IncomingPublish onBody(ByteBuf in, int start, int length) {
         if (method == null) {
@@ -171,7 +171,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         return new IncomingPublish(message, publish.isMandatory(), isPlain);
     }
 
-    /** Keeps the properties of the last message when these are the same, as with most publishers. */
+    /** Parses the properties, reusing the previous message's if they are identical, as is common. */
     private void readProperties(byte[] bytes) {
         if (Arrays.equals(header, bytes)) {
             return;
@@ -179,7 +179,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         header = EMPTY;
         try {
             index.index(bytes);
-            // A fault must be found here: a queue that dead-letters the message later has no client to report it to.
+            // Validate now, because a queue that dead-letters the message later has no client to report an error to.
             index.checkHeaders();
         } catch (FieldTableException e) {
             throw AmqpException.connection(ReplyCode.SYNTAX_ERROR, String.valueOf(e.getMessage()))

@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The user name and password of a login by PLAIN or AMQPLAIN. The password is never printed. */
+/** The user name and password of a PLAIN or AMQPLAIN login. The password is never printed. */
 record Credentials(String user, byte[] password) {
-    /** Null when the mechanism is unknown or the response is malformed. */
+    /** Parses a SASL response. Returns null if the mechanism is unknown or the response is malformed. */
     static @Nullable Credentials read(String mechanism, byte[] response) {
         return switch (mechanism) {
             case "PLAIN" -> readPlain(response);
@@ -18,7 +18,7 @@ record Credentials(String user, byte[] password) {
         };
     }
 
-    /** {@code NUL user NUL password}. */
+    /** Parses a PLAIN response, which has the format {@code NUL user NUL password}. */
     private static @Nullable Credentials readPlain(byte[] response) {
         if (response.length == 0 || response[0] != 0) {
             return null;
@@ -34,7 +34,7 @@ record Credentials(String user, byte[] password) {
         return new Credentials(user, Arrays.copyOfRange(response, separatorIndex + 1, response.length));
     }
 
-    /** A field table with LOGIN and PASSWORD, without its length. */
+    /** Parses an AMQPLAIN response, which is a field table with LOGIN and PASSWORD but no length prefix. */
     private static @Nullable Credentials readAmqPlain(byte[] response) {
         Map<String, @Nullable Object> table;
         try {

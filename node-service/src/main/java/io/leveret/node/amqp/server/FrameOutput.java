@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.clients.SendBuffer;
 import io.netty.buffer.ByteBuf;
 
-/** Encodes the frames of one connection into its {@link SendBuffer}. Used on the connection's event loop. */
+/** Encodes the frames of one connection into its {@link SendBuffer}. Owned by the connection's event loop. */
 final class FrameOutput {
     private final SendBuffer out;
     private int maxPayloadBytes = FrameEncoder.maxPayloadBytes(4096);
@@ -38,7 +38,7 @@ final class FrameOutput {
         out.onFrameWritten();
     }
 
-    /** A method with a message. */
+    /** Writes a method followed by its message content. */
     void writeContent(int channel, Method method, Message message) {
         FrameEncoder.writeMethod(out.openBuffer(), channel, method);
         writeContent(channel, message);

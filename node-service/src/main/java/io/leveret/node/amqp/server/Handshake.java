@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The handshake of one connection: start → start-ok → (credentials are checked) → tune → tune-ok → open → (the vhost is
- * looked up) → open-ok. An unexpected method, or limits above the offered ones, close the socket without an answer: a
- * client that does not follow the protocol would not understand it. Used on the connection's event loop.
+ * looked up) → open-ok. After an unexpected method, or limits above those offered, the socket is closed without a
+ * reply, which a non-compliant client would not understand anyway. Owned by the connection's event loop.
  */
 final class Handshake implements ClientLogin.LoginCallback {
 
@@ -46,7 +46,7 @@ final class Handshake implements ClientLogin.LoginCallback {
     @Nullable
     private Login login;
 
-    /** The connection as its handshake sees it. */
+    /** The connection operations that the handshake needs. */
     interface Host {
         Endpoints endpoints();
 
@@ -54,20 +54,22 @@ final class Handshake implements ClientLogin.LoginCallback {
 
         void send(Method method);
 
-        /** False once the connection is open, or has ended. */
+        /** Returns false once the connection is open or closed. */
         boolean isInHandshake();
 
-        /** Closes the socket after a delay, without an answer. @param reason what the client did, for the log */
+        /**
+         * Closes the socket after a delay, without a reply. {@code reason} describes the client's error for the log.
+         */
         void drop(String reason);
 
         /** Closes the connection with connection.close. */
         void refuse(AmqpException error);
 
         /**
-         * Closes the connection after a failed login: with connection.close, or without an answer when the fault is
-         * null. The delay grows with the failed logins of the user from the client's address.
+         * Closes the connection after a failed login, with connection.close or, if {@code error} is null, without a
+         * reply. The delay grows with the user's failed logins from the client's address.
          *
-         * @param user empty when the client named none
+         * @param user empty if the client gave no user name
          */
         void refuseLogin(String user, String reason, @Nullable AmqpException error);
 
@@ -212,17 +214,17 @@ final class Handshake implements ClientLogin.LoginCallback {
         host.refuse(AmqpExceptionTranslator.translate(cause));
     }
 
-    /** Whether the client has announced this capability. */
+    /** Returns whether the client has announced the given capability. */
     boolean hasCapability(String name) {
         return clientProperties.get("capabilities") instanceof Map<?, ?> capabilities
                 && Boolean.TRUE.equals(capabilities.get(name));
     }
 
     /**
-     * Whether a basic.qos without {@code global} means the channel. The client library py-amqp, used by kombu and
-     * Celery, sets {@code global} only for a broker that calls itself RabbitMQ. For others it follows the
-     * specification, where the prefetch is always that of the channel. Celery raises this prefetch for each task with
-     * an ETA.
+     * Returns whether a basic.qos without {@code global} applies to the whole channel. The client library py-amqp, used
+     * by kombu and Celery, sets {@code global} only if the broker identifies itself as RabbitMQ. Otherwise it follows
+     * the specification, where the prefetch is always per channel. Celery raises this prefetch for each task with an
+     * ETA.
      */
     boolean isQosPerChannel() {
         return "py-amqp".equals(clientProperties.get("product"));

@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * Hands each method of an open channel to the part that runs it.
+ * Dispatches each method on an open channel to the component that handles it.
  *
- * @param close ends the channel on the client's channel.close
+ * @param close closes the channel when the client sends channel.close
  */
 record MethodDispatcher(
         AmqpChannelContext channel,
@@ -57,7 +57,7 @@ record MethodDispatcher(
         register(BasicMethod.Qos.class, MethodDispatcher::handleQos);
         register(BasicMethod.Consume.class, MethodDispatcher::handleConsume);
         register(BasicMethod.Cancel.class, MethodDispatcher::handleCancel);
-        // Any other publish goes to the publisher with its content.
+        // Only immediate publishes get here. All others go to the publisher together with their content.
         register(BasicMethod.Publish.class, (dispatcher, method) -> {
             throw AmqpException.connection(ReplyCode.NOT_IMPLEMENTED, "immediate=true");
         });
@@ -78,7 +78,7 @@ record MethodDispatcher(
                         dispatcher.transaction.commit(() -> dispatcher.channel.send(new TxMethod.CommitOk())));
         register(TxMethod.Rollback.class, (dispatcher, method) -> dispatcher.handleRollback());
         register(ReplicationMethod.class, (dispatcher, method) -> dispatcher.replication.onFragment(method));
-        // The server waits for none of these. A close-ok answers the close of an earlier channel with the same number.
+        // The server never waits for these. A close-ok belongs to an earlier channel with the same number.
         register(ChannelMethod.FlowOk.class, (dispatcher, method) -> {});
         register(ChannelMethod.CloseOk.class, (dispatcher, method) -> {});
         register(BasicMethod.CancelOk.class, (dispatcher, method) -> {});

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The server properties of connection.start, with the capabilities that clients look for. */
+/** Builds the server properties of connection.start, including the capabilities that clients check. */
 final class ServerProperties {
     private static final List<String> CAPABILITIES = List.of(
             "publisher_confirms",

@@ -2,15 +2,15 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** The methods of class access. AMQP 0-9-1 has dropped them, but clients that began with 0-8 still ask for a ticket. */
+/** The methods of class access. AMQP 0-9-1 dropped them, but clients written for 0-8 still request a ticket. */
 public sealed interface AccessMethod extends Method {
     int CLASS_ID = 30;
 
-    /** Client: asks for a ticket. */
+    /** Client: requests a ticket. */
     record Request(String realm) implements AccessMethod {
         static Request read(MethodReader in) {
             String realm = in.shortString();
-            in.octet(); // the wanted rights
+            in.octet(); // the requested permissions, which are ignored
             return new Request(realm);
         }
 

@@ -17,7 +17,7 @@ public final class AmqpException extends RuntimeException {
     private final int methodId;
 
     /**
-     * @param reason the text after the name of the code
+     * @param reason the text that follows the reply code's name
      * @param classId class of the method that caused the error; 0 when there is none
      * @param methodId the method that caused the error; 0 when there is none
      */
@@ -37,7 +37,7 @@ public final class AmqpException extends RuntimeException {
         return new AmqpException(Scope.CHANNEL, code, reason, 0, 0);
     }
 
-    /** The same error, caused by this method. */
+    /** Returns a copy of this error that names the method which caused it. */
     public AmqpException withMethod(int newClassId, int newMethodId) {
         return new AmqpException(scope, code, reason(), newClassId, newMethodId);
     }
@@ -58,7 +58,7 @@ public final class AmqpException extends RuntimeException {
         return methodId;
     }
 
-    /** The text of the close method: the name of the code and the reason, cut to the length of a short string. */
+    /** Returns the reply text for the close method: the code's name and the reason, truncated to fit a short string. */
     public String replyText() {
         String text = code.name() + " - " + reason();
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -67,7 +67,7 @@ public final class AmqpException extends RuntimeException {
         }
         int end = TRUNCATED_TEXT_BYTES;
         while ((utf8[end] & 0xc0) == 0x80) {
-            end--; // does not cut a character in two
+            end--; // avoid splitting a multi-byte character
         }
         return new String(Arrays.copyOf(utf8, end), StandardCharsets.UTF_8) + "...";
     }
@@ -77,7 +77,7 @@ public final class AmqpException extends RuntimeException {
         return reason == null ? "" : reason;
     }
 
-    /** What the error closes. */
+    /** Whether the error closes only the channel or the whole connection. */
     public enum Scope {
         CHANNEL,
         CONNECTION

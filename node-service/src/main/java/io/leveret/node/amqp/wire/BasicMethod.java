@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface BasicMethod extends Method {
     int CLASS_ID = 60;
 
-    /** Client: sets the prefetch, the number of unsettled deliveries at a time. */
+    /** Client: sets the prefetch, the maximum number of unsettled deliveries. */
     record Qos(int prefetchSize, int prefetchCount, boolean isGlobal) implements BasicMethod {
         static Qos read(MethodReader in) {
             int prefetchSize = in.longInt();
@@ -71,7 +71,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client or server: ends a consumer. */
+    /** Client or server: cancels a consumer. */
     record Cancel(String consumerTag, boolean isNoWait) implements BasicMethod {
         static Cancel read(MethodReader in) {
             String consumerTag = in.shortString();
@@ -86,7 +86,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** The answer to a cancel. */
+    /** Client or server: confirms a cancel. */
     record CancelOk(String consumerTag) implements BasicMethod {
         static CancelOk read(MethodReader in) {
             String consumerTag = in.shortString();
@@ -162,7 +162,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: asks for one message of a queue. */
+    /** Client: fetches one message from a queue. */
     record Get(String queue, boolean isNoAck) implements BasicMethod {
         static Get read(MethodReader in) {
             in.shortInt();
@@ -179,7 +179,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: delivers the message that the client asked for; its content follows. */
+    /** Server: delivers the fetched message; its content follows. */
     record GetOk(long deliveryTag, boolean isRedelivered, String exchange, String routingKey, int messageCount)
             implements BasicMethod {
         static GetOk read(MethodReader in) {
@@ -201,7 +201,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Server: the queue has no message. */
+    /** Server: the queue is empty. */
     record GetEmpty() implements BasicMethod {
         static GetEmpty read(MethodReader in) {
             in.shortString();
@@ -244,7 +244,7 @@ public sealed interface BasicMethod extends Method {
         }
     }
 
-    /** Client: requeues all unsettled deliveries; there is no answer. */
+    /** Client: requeues all unsettled deliveries; the server does not reply. */
     record RecoverAsync(boolean isRequeue) implements BasicMethod {
         static RecoverAsync read(MethodReader in) {
             int bits = in.octet();

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Bytes that a client is likely to send again, such as the properties of its messages. Equal bytes give the same array, so
- * they need not be decoded or stored twice. Bound: twice {@link #MAX_BYTES}.
+ * Interns bytes that a client is likely to send repeatedly, such as message properties. Repeated bytes yield the same
+ * array, so they are not decoded or stored twice. Bound: twice {@link #MAX_BYTES}.
  */
 final class ByteArrayInterner {
     private static final int MAX_BYTES = 1024;
@@ -14,7 +14,7 @@ final class ByteArrayInterner {
     private byte[] last = EMPTY;
     private byte[] scratch = EMPTY;
 
-    /** Whether this part of the buffer has the bytes that were kept last. */
+    /** Returns whether the given range of the buffer equals the most recently interned bytes. */
     boolean matchesLast(ByteBuf in, int start, int length) {
         if (length != last.length) {
             return false;
@@ -26,7 +26,7 @@ final class ByteArrayInterner {
         return Arrays.equals(last, 0, length, scratch, 0, length);
     }
 
-    /** The bytes of this part of the buffer, which the caller must not change. */
+    /** Returns the bytes in the given range of the buffer. The caller must not modify the array. */
     byte[] read(ByteBuf in, int start, int length) {
         if (matchesLast(in, start, length)) {
             return last;

@@ -45,7 +45,7 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** The answer to a flow. */
+    /** Client or server: confirms a flow change. */
     record FlowOk(boolean isActive) implements ChannelMethod {
         static FlowOk read(MethodReader in) {
             int bits = in.octet();
@@ -77,6 +77,6 @@ public sealed interface ChannelMethod extends Method {
         }
     }
 
-    /** The answer to a close. */
+    /** Client or server: confirms that the channel is closed. */
     record CloseOk() implements ChannelMethod {}
 }

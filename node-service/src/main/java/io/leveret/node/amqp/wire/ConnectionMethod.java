@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ConnectionMethod extends Method {
     int CLASS_ID = 10;
 
-    /** Server: its properties and the mechanisms of login. */
+    /** Server: announces its properties and SASL mechanisms. */
     record Start(
             int versionMajor,
             int versionMinor,
@@ -35,7 +35,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: its properties, the chosen mechanism and the credentials. */
+    /** Client: sends its properties, the selected mechanism and the credentials. */
     record StartOk(Map<String, @Nullable Object> clientProperties, String mechanism, byte[] response, String locale)
             implements ConnectionMethod {
         static StartOk read(MethodReader in) {
@@ -55,7 +55,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: a further challenge of the mechanism. */
+    /** Server: sends a SASL challenge. */
     record Secure(byte[] challenge) implements ConnectionMethod {
         static Secure read(MethodReader in) {
             byte[] challenge = in.longString();
@@ -68,7 +68,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: the response to a challenge. */
+    /** Client: responds to a SASL challenge. */
     record SecureOk(byte[] response) implements ConnectionMethod {
         static SecureOk read(MethodReader in) {
             byte[] response = in.longString();
@@ -81,7 +81,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Server: the limits that it offers. */
+    /** Server: proposes the connection limits. */
     record Tune(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static Tune read(MethodReader in) {
             int maxChannel = in.shortInt();
@@ -98,7 +98,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** Client: the limits that it has chosen. */
+    /** Client: selects the connection limits. */
     record TuneOk(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static TuneOk read(MethodReader in) {
             int maxChannel = in.shortInt();
@@ -164,7 +164,7 @@ public sealed interface ConnectionMethod extends Method {
         }
     }
 
-    /** The answer to a close. */
+    /** Client or server: confirms that the connection is closed. */
     record CloseOk() implements ConnectionMethod {}
 
     /** Server: an alarm blocks the connection. */

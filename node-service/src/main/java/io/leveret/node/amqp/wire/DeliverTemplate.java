@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes the basic.deliver frames of one consumer. Consumer tag, exchange and routing key stay encoded while successive
- * messages have the same names; only the delivery tag and the redelivered bit change.
+ * Writes the basic.deliver frames of one consumer. The encoded frame is reused while successive messages have the same
+ * exchange and routing key, and only the delivery tag and the redelivered bit change.
  */
 public final class DeliverTemplate {
     private final int channel;

@@ -2,22 +2,22 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** Formats bytes in error texts as RabbitMQ does: {@code <<0,20>>} or {@code <<"text">>}. */
+/** Formats bytes in error messages as RabbitMQ does: {@code <<0,20>>} or {@code <<"text">>}. */
 final class ErlangBinaryFormatter {
     private static final int MAX_SNIPPET_BYTES = 16;
-    /** More do not fit into a short string. */
+    /** Maximum number of bytes formatted as numbers, since more would not fit into a short string. */
     private static final int MAX_NUMERIC_BYTES = 120;
 
     private ErlangBinaryFormatter() {}
 
-    /** "all octets = …" or "first 16 octets = …". */
+    /** Formats the start of a payload as "all octets = …" or "first 16 octets = …". */
     static String snippet(ByteBuf payload) {
         int length = payload.readableBytes();
         String prefix = length <= MAX_SNIPPET_BYTES ? "all" : "first " + MAX_SNIPPET_BYTES;
         return prefix + " octets = " + formatAsText(payload, Math.min(length, MAX_SNIPPET_BYTES));
     }
 
-    /** Every byte as a number. */
+    /** Formats the bytes as decimal numbers, such as {@code <<0,20>>}. */
     static String formatAsNumbers(ByteBuf bytes) {
         return formatAsNumbers(bytes, Math.min(bytes.readableBytes(), MAX_NUMERIC_BYTES));
     }

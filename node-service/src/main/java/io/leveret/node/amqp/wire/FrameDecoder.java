@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * frame size. After an error in the framing itself, the bytes that follow cannot be decoded ({@link #isFramingBroken}).
  */
 public final class FrameDecoder {
-    /** Class, weight, body size. */
+    /** Size of the fixed fields of a content header: class id, weight and body size. */
     private static final int CONTENT_HEADER_BYTES = 12;
 
-    /** The frame of connection.close-ok. */
+    /** The encoded connection.close-ok frame. */
     private static final byte[] CLOSE_OK = {
         FrameType.METHOD, 0, 0, 0, 0, 0, 4, 0, ConnectionMethod.CLASS_ID, 0, 51, (byte) FrameType.END
     };
@@ -37,14 +37,13 @@ public final class FrameDecoder {
         maxFrameBytes = bytes;
     }
 
-    /** Whether the framing is broken, so that nothing more can be decoded. */
+    /** Returns whether the framing is broken, so that nothing more can be decoded. */
     public boolean isFramingBroken() {
         return isFramingBroken;
     }
 
     /**
-     * Whether the bytes end with connection.close-ok: the only method that is still recognised when the framing is
-     * broken.
+     * Returns whether the buffer ends with connection.close-ok, the only method still recognised after a framing error.
      */
     public static boolean endsWithCloseOk(ByteBuf in) {
         int offset = in.writerIndex() - CLOSE_OK.length;
@@ -59,7 +58,7 @@ public final class FrameDecoder {
         return true;
     }
 
-    /** Frames decoded so far. */
+    /** Returns the number of frames decoded so far. */
     public long frameCount() {
         return frameCount;
     }
@@ -67,8 +66,8 @@ public final class FrameDecoder {
     /**
      * Decodes the next frame and passes it to the sink.
      *
-     * @return false when it is not complete yet
-     * @throws AmqpException when the frame is malformed, or when the sink throws it; the frame is consumed then
+     * @return false if the frame is not complete yet
+     * @throws AmqpException if the frame is malformed or the sink rejects it; the frame is consumed in that case
      */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();
@@ -173,12 +172,12 @@ public final class FrameDecoder {
         sink.onHeartbeat();
     }
 
-    /** The error for a content header on channel 0. */
+    /** Returns the error for an unexpected content header, such as one on channel 0. */
     public static AmqpException unexpectedHeader(byte[] properties) {
         return unexpected(FrameType.HEADER, Unpooled.wrappedBuffer(properties));
     }
 
-    /** The error for a body frame on channel 0. */
+    /** Returns the error for an unexpected body frame, such as one on channel 0. */
     public static AmqpException unexpectedBody(ByteBuf payload) {
         return unexpected(FrameType.BODY, payload);
     }

@@ -3,13 +3,12 @@ package io.leveret.node.amqp.wire;
 import io.leveret.node.broker.message.Message;
 import io.netty.buffer.ByteBuf;
 
-/** Writes frames. */
+/** Encodes AMQP frames into a buffer. */
 public final class FrameEncoder {
     private static final int BASIC_CLASS_ID = BasicMethod.CLASS_ID;
 
     private FrameEncoder() {}
 
-    /** A method frame. */
     public static void writeMethod(ByteBuf out, int channel, Method method) {
         int frameStart = startFrame(out, FrameType.METHOD, channel);
         out.writeInt(method.id());
@@ -21,10 +20,10 @@ public final class FrameEncoder {
         endFrame(out, startFrame(out, FrameType.HEARTBEAT, 0));
     }
 
-    /** The header frame of a message. */
+    /** Writes the content header frame of a message. */
     public static void writeHeader(ByteBuf out, int channel, Message message) {
         byte[] header = message.header();
-        // Few large writes, because each write checks the buffer.
+        // Use few wide writes, because each write does a bounds check.
         out.writeLong(packFrameHeader(FrameType.HEADER, channel, header.length + 12));
         out.writeMedium(BASIC_CLASS_ID << 16); // the low byte of the class, and the weight
         out.writeLong(message.body().length);
@@ -32,12 +31,12 @@ public final class FrameEncoder {
         out.writeByte(FrameType.END);
     }
 
-    /** The seven bytes of a frame's head, and a zero. */
+    /** Packs the seven-byte frame header into a long, followed by a zero byte. */
     private static long packFrameHeader(int type, int channel, int payloadBytes) {
         return (long) type << 56 | (long) channel << 40 | (long) payloadBytes << 8;
     }
 
-    /** One body frame with a part of the body. */
+    /** Writes one body frame with the given slice of the body. */
     public static void writeBody(ByteBuf out, int channel, byte[] body, int offset, int length) {
         out.writeMedium(FrameType.BODY << 16 | channel);
         out.writeInt(length);
@@ -45,7 +44,7 @@ public final class FrameEncoder {
         out.writeByte(FrameType.END);
     }
 
-    /** The payload that fits into one frame. */
+    /** Returns the maximum payload size for the given frame size. */
     public static int maxPayloadBytes(int maxFrameBytes) {
         return maxFrameBytes - FrameType.OVERHEAD_BYTES;
     }

@@ -2,7 +2,7 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** A method of AMQP 0-9-1: one record for each, grouped by class. */
+/** An AMQP 0-9-1 method. Each method is a record, and the records are grouped by AMQP class. */
 public sealed interface Method
         permits ConnectionMethod,
                 ChannelMethod,
@@ -13,7 +13,7 @@ public sealed interface Method
                 ConfirmMethod,
                 TxMethod,
                 ReplicationMethod {
-    /** Class id in the high 16 bits, method id in the low ones. */
+    /** Returns the class id in the high 16 bits and the method id in the low 16 bits. */
     default int id() {
         return MethodRegistry.id(getClass());
     }

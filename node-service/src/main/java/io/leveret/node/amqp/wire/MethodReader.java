@@ -20,7 +20,7 @@ final class MethodReader {
         in = initialBuffer;
     }
 
-    /** Starts to read the arguments of a method. They end at this index of the buffer. */
+    /** Starts reading a method's arguments, which end at {@code endIndex} in the buffer. */
     void start(ByteBuf buffer, int endIndex) {
         in = buffer;
         end = endIndex;
@@ -114,7 +114,7 @@ final class MethodReader {
         return in;
     }
 
-    /** The arguments end too early. The frame decoder reports the error, because it has the bytes. */
+    /** Thrown when the arguments are truncated. The frame decoder reports the error, because it has the raw bytes. */
     static final class TruncatedException extends RuntimeException {
         static final TruncatedException INSTANCE = new TruncatedException();
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** The table of all methods: the id, the record and the reader of each. Any thread. */
+/** Registry of all methods, with the id, record type and reader of each. Thread-safe. */
 final class MethodRegistry {
     private static final IntObjectMap<AmqpClass> CLASSES = new IntObjectHashMap<>();
     private static final Map<Class<?>, Integer> IDS = new IdentityHashMap<>();
@@ -124,7 +124,7 @@ final class MethodRegistry {
         return CLASSES.computeIfAbsent(classId, id -> new AmqpClass(id, new IntObjectHashMap<>()));
     }
 
-    /** @param readers by method id */
+    /** The methods of one AMQP class, with their readers indexed by method id. */
     private record AmqpClass(int id, IntObjectMap<Function<MethodReader, ? extends Method>> readers) {
         <M extends Method> AmqpClass register(int methodId, Class<M> type, Function<MethodReader, M> reader) {
             readers.put(methodId, reader);

@@ -14,14 +14,14 @@ public final class ProtocolHeader {
 
     private ProtocolHeader() {}
 
-    /** Reads the header. @return whether it asks for a supported version */
+    /** Reads the header, and returns whether it requests a supported version. */
     public static boolean read(ByteBuf in) {
         byte[] header = new byte[BYTES];
         in.readBytes(header);
         return Arrays.equals(header, AMQP_0_9_1) || Arrays.equals(header, AMQP_0_9);
     }
 
-    /** Whether the first bytes, perhaps fewer than eight, can be those of a header. */
+    /** Returns whether the bytes received so far, possibly fewer than eight, could be the start of a header. */
     public static boolean couldBeHeader(ByteBuf in) {
         int length = Math.min(in.readableBytes(), 4);
         for (int i = 0; i < length; i++) {
@@ -41,7 +41,7 @@ public final class ProtocolHeader {
         return "the bytes " + ByteBufUtil.hexDump(in, in.readerIndex(), length);
     }
 
-    /** The header of the supported version: the answer to a client that asks for another. */
+    /** Returns the header of the supported version, which is also the response to an unsupported one. */
     public static byte[] supportedHeader() {
         return AMQP_0_9_1.clone();
     }

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of class queue. */
+/** The methods of the AMQP class {@code queue}. */
 public sealed interface QueueMethod extends Method {
     int CLASS_ID = 50;
 
@@ -104,7 +104,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: how many messages were removed. */
+    /** Server: reports the number of purged messages. */
     record PurgeOk(int messageCount) implements QueueMethod {
         static PurgeOk read(MethodReader in) {
             int messageCount = in.longInt();
@@ -134,7 +134,7 @@ public sealed interface QueueMethod extends Method {
         }
     }
 
-    /** Server: how many messages were deleted with the queue. */
+    /** Server: reports the number of messages that were deleted with the queue. */
     record DeleteOk(int messageCount) implements QueueMethod {
         static DeleteOk read(MethodReader in) {
             int messageCount = in.longInt();

@@ -6,16 +6,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The only method of a private class. It carries the requests of a replication link and their answers, each in parts that
- * fit into a frame. A publish would not do: alarms block it.
+ * The only method of a private AMQP class. It carries the requests and responses of a replication link, split into
+ * fragments that fit into a frame. Publishes cannot be used for this, because alarms block them.
  */
 public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method {
     static final int CLASS_ID = 0xF000;
 
-    /** A part fits into the smallest frame. */
+    /** Maximum fragment size, chosen to fit into the smallest allowed frame. */
     private static final int MAX_FRAGMENT_BYTES = 4000;
 
-    /** The parts of a request or an answer. */
+    /** Splits a request or response into fragments. */
     public static List<ReplicationMethod> split(byte[] payload) {
         List<ReplicationMethod> fragments = new ArrayList<>();
         for (int offset = 0; offset == 0 || offset < payload.length; offset += MAX_FRAGMENT_BYTES) {

@@ -5,16 +5,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the exchange names and routing keys that one connection has used lately, found by their bytes. So a
- * publish creates no strings for them, and equal names are the same object. Each slot has one name; a newer name with
- * the same hash replaces it.
+ * Caches a connection's recently used exchange names and routing keys, keyed by their bytes, so that a publish
+ * allocates no strings for them and equal names are the same object. Each slot holds one name, which is replaced on a
+ * hash collision.
  */
 final class ShortStringCache {
     private static final int SLOTS = 256;
 
     private final @Nullable Entry[] entries = new Entry[SLOTS];
 
-    /** The text of these ASCII bytes. */
+    /** Decodes ASCII bytes, and returns the cached string if there is one. */
     String decodeAscii(byte[] source, int length, int hash) {
         int slot = (hash ^ (hash >>> 8) ^ (hash >>> 16)) & (SLOTS - 1);
         Entry cached = entries[slot];

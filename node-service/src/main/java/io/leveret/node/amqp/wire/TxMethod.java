@@ -1,6 +1,6 @@
 package io.leveret.node.amqp.wire;
 
-/** The methods of class tx. */
+/** The methods of the AMQP class {@code tx}. */
 public sealed interface TxMethod extends Method {
     int CLASS_ID = 90;
 

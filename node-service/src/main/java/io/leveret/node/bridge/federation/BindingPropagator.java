@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Repeats the bindings of an exchange at its upstream. The upstream may have an upstream of its own, so the argument
- * {@code x-bound-from} of a binding lists through which exchanges it came, and how far it may still go.
+ * Propagates the bindings of an exchange to its upstream. The upstream may have an upstream of its own, so a binding's
+ * {@code x-bound-from} argument lists the exchanges that it has passed through, and its remaining hops.
  *
  * @param cluster the name of this cluster
- * @param suffix tells the bindings of two runs apart
- * @param maxHops how far a binding of this cluster may go
+ * @param suffix distinguishes the bindings of different runs
+ * @param maxHops the maximum number of hops for a binding that originates in this cluster
  */
 record BindingPropagator(String cluster, ExchangeName exchange, String suffix, int maxHops) {
     private static final String BOUND_FROM_ARGUMENT = "x-bound-from";

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Names the upstream in a message for an exchange, and drops messages that have come far enough, or were here before. */
+/**
+ * Records the upstream in the headers of a message for a federated exchange. Drops messages that have reached the hop
+ * limit or have already passed through this vhost.
+ */
 final class FederatedExchangeTransformer implements MessageTransformer {
     private static final String CLUSTER = "cluster-name";
     private static final String VHOST = "vhost";

@@ -7,7 +7,7 @@ import io.leveret.node.broker.message.Message;
 import java.util.List;
 import java.util.Map;
 
-/** Names the upstream in a message for a queue. */
+/** Records the upstream in the headers of a message for a federated queue. */
 final class FederatedQueueTransformer implements MessageTransformer {
     private final FederationLink.QueueLink link;
     private final BridgeEndpoints endpoints;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface FederationLink extends BridgePlan {
     VhostName vhost();
 
-    /** The name of the exchange or queue here. */
+    /** Returns the name of the local exchange or queue. */
     String name();
 
     Upstream upstream();
@@ -74,17 +74,20 @@ public sealed interface FederationLink extends BridgePlan {
     }
 
     /**
-     * An exchange here gets what it would get if it were at the upstream.
+     * Federates an exchange, which then also receives the messages that match its bindings at the upstream.
      *
-     * @param cluster the name of this cluster, or the one that it shares with the other cluster of its pair
+     * @param cluster the name of this cluster, or the name that it shares with the other cluster of its pair
      */
     record ExchangeLink(VhostName vhost, String name, Upstream upstream, String cluster) implements FederationLink {
-        /** The name of the exchange at the upstream. */
+        /** Returns the name of the exchange at the upstream. */
         String remoteName() {
             return upstream.exchange() == null ? name : upstream.exchange();
         }
 
-        /** The names are those of RabbitMQ, so that a cluster that replaces one continues with its queue. */
+        /**
+         * Returns the name of the upstream queue. It matches RabbitMQ's, so a cluster that replaces RabbitMQ resumes
+         * from the same queue.
+         */
         private String upstreamQueueName() {
             String remoteVhost = upstream.addresses().get(0).vhostName();
             String target = !remoteVhost.equals(vhost.value())
@@ -128,13 +131,13 @@ public sealed interface FederationLink extends BridgePlan {
         }
     }
 
-    /** Consumers of a queue here also get messages of a queue at the upstream, while they have nothing else to do. */
+    /** Federates a queue, whose idle consumers then also receive messages from a queue at the upstream. */
     record QueueLink(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
             implements FederationLink {
-        /** Consumers at the upstream go first. */
+        /** A low consumer priority, so that the upstream's own consumers are served first. */
         private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
 
-        /** The name of the queue at the upstream. */
+        /** Returns the name of the queue at the upstream. */
         String remoteName() {
             return upstream.queue() == null ? name : upstream.queue();
         }

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The federation links that policies ask for. A policy names one upstream, a set of them, or a pattern for their names; the
- * set {@code all} has all upstreams of the vhost. There is one link for each upstream and each exchange or queue that the
- * policy applies to.
+ * Plans the federation links that policies define. A policy names one upstream, an upstream set, or a pattern of
+ * upstream names; the set {@code all} contains all upstreams of the vhost. There is one link per upstream for each
+ * exchange or queue that the policy applies to.
  */
 public final class FederationPlanner implements Planner {
     static final String PURPOSE_ARGUMENT = "x-internal-purpose";
@@ -41,7 +41,7 @@ public final class FederationPlanner implements Planner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private volatile boolean hasUpstreams;
 
-    /** Changes of exchanges, queues and bindings happen all the time, and matter only if there are upstreams. */
+    /** Changes to exchanges, queues and bindings are frequent, and only matter if there are upstreams. */
     @Override
     public boolean isAffectedBy(ClusterDelta delta) {
         DefinitionsDelta definitions = delta.definitions();
@@ -89,7 +89,7 @@ public final class FederationPlanner implements Planner {
     }
 
     private void planQueueLinks(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans plans) {
-        // Nobody knows the name of an exclusive queue at the upstream.
+        // An exclusive queue has no counterpart of the same name at the upstream.
         if (queue.isExclusive() || queue.arguments().containsKey(PURPOSE_ARGUMENT)) {
             return;
         }
@@ -119,7 +119,7 @@ public final class FederationPlanner implements Planner {
                         "\0", link.vhost().value(), link.name(), link.upstream().name(), remoteName);
     }
 
-    /** An upstream that a policy names, with the values that its set gives it. */
+    /** An upstream that a policy refers to, with the overrides from its upstream set. */
     private record UpstreamReference(
             String upstream, Map<?, ?> overrides, @Nullable Creator setCreator) {}
 
@@ -141,7 +141,7 @@ public final class FederationPlanner implements Planner {
             }
         }
 
-        /** Makes a link for each upstream that a policy names. One that fails does not hinder the others. */
+        /** Creates a link for each upstream that a policy refers to. A failure of one does not affect the others. */
         void planLinks(Plans.Subject subject, EffectivePolicy policy, Consumer<Upstream> linkPlanner)
                 throws BridgeException {
             for (UpstreamReference reference : referencedUpstreams(policy)) {

@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** The record of a link for the API. */
+/** Builds the API views of federation links. */
 public final class FederationReport {
     private FederationReport() {}
 
-    /** The id of the link with this task: 8 hexadecimal digits. */
+    /** Returns the link id for a task, as 8 hexadecimal digits. */
     public static String id(String task) {
         CRC32 checksum = new CRC32();
         checksum.update(task.getBytes(StandardCharsets.UTF_8));
@@ -21,10 +21,10 @@ public final class FederationReport {
     }
 
     /**
-     * The record of a link.
+     * Returns the view of a link.
      *
-     * @param node the node that runs it; null when none does
-     * @param progress null when no node runs it
+     * @param node the node that runs the link; null if none does
+     * @param progress null if no node runs the link
      */
     public static FederationLinkView view(
             String task, FederationLink link, @Nullable String node, @Nullable Snapshot progress) {
@@ -54,7 +54,7 @@ public final class FederationReport {
                 progress == null ? null : progress.lastTransferTime());
     }
 
-    /** The record of links that cannot be planned. */
+    /** Returns the view of a link that could not be planned. */
     public static FederationLinkView view(Plans.Failure failure) {
         Plans.Subject subject = failure.subject();
         boolean isQueue = FederationPlanner.isQueueSubject(subject);

@@ -11,19 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The header that tells through which brokers a message came, the latest first. */
+/** Reads and writes the header that lists the brokers a message has passed through, most recent first. */
 final class ReceivedFromHeader {
-    /** Its name. */
     static final String HEADER_NAME = "x-received-from";
 
     private ReceivedFromHeader() {}
 
-    /** The way so far. */
+    /** Returns the hops that the message has taken so far. */
     static List<?> hops(Message message) {
         return MessageProperties.of(message).headers().get(HEADER_NAME) instanceof List<?> path ? path : List.of();
     }
 
-    /** What both kinds of links tell of an upstream. */
+    /** Creates a hop entry with the fields that exchange and queue links have in common. */
     static Map<String, Object> newEntry(BrokerAddress upstream, boolean isRedelivered) {
         Map<String, Object> entry = new HashMap<>();
         entry.put("uri", upstream.redactedUri());
@@ -31,7 +30,7 @@ final class ReceivedFromHeader {
         return entry;
     }
 
-    /** The encoded properties of a message with one more entry. */
+    /** Returns the message's encoded properties, with the given entry prepended to the header. */
     static byte[] prependEntry(
             Message message, Map<String, Object> entry, Map<String, Object> extraHeaders, boolean keepsUserId) {
         MessageProperties original = MessageProperties.of(message);
@@ -42,7 +41,7 @@ final class ReceivedFromHeader {
         headers.put(HEADER_NAME, path);
         MessagePropertiesBuilder properties = original.toBuilder().changeHeaders(Set.of(), headers);
         if (!keepsUserId) {
-            // It was checked there, and means a user of the upstream.
+            // The user id was validated by the upstream, and refers to one of its users.
             properties.text(Property.USER_ID, null);
         }
         return properties.toBytes();

@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another broker that exchanges and queues of this cluster get messages from.
+ * A broker from which federated exchanges and queues in this cluster receive messages.
  *
- * @param exchange the name of the exchange there; null: the same as here
- * @param queue the name of the queue there; null: the same as here
- * @param maxHops so many brokers may pass a message on to the next, at least 1
- * @param queueArguments for the queue that collects the messages of an exchange
+ * @param exchange the name of the upstream exchange; null to use the local name
+ * @param queue the name of the upstream queue; null to use the local name
+ * @param maxHops the maximum number of federation links that a message may traverse, at least 1
+ * @param queueArguments the arguments of the upstream queue that buffers an exchange's messages
  * @param deletesQueues whether that queue is deleted with the link
  * @param trustsUserIds whether messages keep their user-id
- * @param keepsOrigin whether messages of a queue keep their exchange and routing key
+ * @param keepsOrigin whether messages from a queue keep their exchange and routing key
  */
 record Upstream(
         String name,
@@ -35,11 +35,11 @@ record Upstream(
         String consumerTag) {
 
     /**
-     * Whose permissions count for a link. Null is the operator.
+     * The users whose permissions apply to a link. Null stands for the operator.
      *
-     * @param sourceUser at an upstream that is a vhost of this cluster
-     * @param setCreator counts there, too: the author of a set that names another exchange or queue than the upstream does
-     * @param targetUser at the federated exchange or queue
+     * @param sourceUser checked at an upstream that is a vhost of this cluster
+     * @param setCreator also checked at such an upstream: the creator of a set that overrides the exchange or queue
+     * @param targetUser checked at the federated exchange or queue
      */
     record LinkUsers(
             @Nullable Creator sourceUser,

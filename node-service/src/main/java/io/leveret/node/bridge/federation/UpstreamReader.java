@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the parameters {@code federation-upstream} and {@code federation-upstream-set}, and says what is wrong. */
+/** Parses and validates the parameters {@code federation-upstream} and {@code federation-upstream-set}. */
 public final class UpstreamReader {
-    /** The component of an upstream. */
+    /** The parameter component of an upstream. */
     public static final String UPSTREAM = "federation-upstream";
-    /** The component of a list of upstreams. */
+    /** The parameter component of an upstream set. */
     public static final String SET = "federation-upstream-set";
 
     static final String UPSTREAM_KEY = "upstream";
@@ -63,7 +63,7 @@ public final class UpstreamReader {
         return new KeyRule("one of " + String.join(", ", allowedValues), List.of(allowedValues)::contains);
     }
 
-    /** What is wrong with a parameter of one of the two components, one sentence each; empty when it is valid. */
+    /** Validates an upstream or upstream set. Returns one message per error, or an empty list if it is valid. */
     public static List<String> validate(ParameterDefinition parameter) {
         List<String> errors = new ArrayList<>();
         if (parameter.component().equals(UPSTREAM)) {
@@ -83,13 +83,13 @@ public final class UpstreamReader {
                 validateKeys(value, UPSTREAM_KEY, parameter.name(), errors);
             }
         } else if (!(parameter.value() instanceof Map<?, ?> empty) || !empty.isEmpty()) {
-            // Some languages write an empty list as an empty object.
+            // An empty object is accepted, because some languages serialize an empty list that way.
             errors.add("the value of an upstream set must be a list");
         }
         return List.copyOf(errors);
     }
 
-    /** The vhosts of this cluster that a valid upstream reads. */
+    /** Returns the vhosts of this cluster that a valid upstream consumes from. */
     public static List<VhostName> localVhosts(ParameterDefinition upstream) {
         return addresses(upstream).stream()
                 .filter(BrokerAddress::isLocal)
@@ -116,7 +116,7 @@ public final class UpstreamReader {
         });
     }
 
-    /** As in RabbitMQ, a URI without a vhost means that of the upstream. For a shovel it means "/". */
+    /** As in RabbitMQ, a URI without a vhost defaults to the upstream's own vhost, and not to "/" as for a shovel. */
     private static List<BrokerAddress> addresses(ParameterDefinition upstream) {
         return addresses(((Map<?, ?>) upstream.value()).get(URI_KEY), new ArrayList<>()).stream()
                 .map(address -> address.withDefaultVhost(upstream.vhost()))
@@ -140,10 +140,10 @@ public final class UpstreamReader {
     }
 
     /**
-     * An upstream with the values that a set gives for its members.
+     * Parses an upstream, and applies the overrides from its upstream set.
      *
      * @param overrides may be empty
-     * @return null when the parameter is not valid: it came from metadata of another version
+     * @return null if the parameter is invalid, which can happen if another version has stored it
      */
     static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.LinkUsers users) {
         if (!validate(parameter).isEmpty()) {
@@ -185,7 +185,7 @@ public final class UpstreamReader {
         }
     }
 
-    /** An empty name stands for the same name as here. */
+    /** Returns null for a missing or empty name, which means that the local name is used. */
     private static @Nullable String optionalName(Map<?, ?> values, String key) {
         return values.get(key) instanceof String text && !text.isEmpty() ? text : null;
     }

@@ -1,5 +1,5 @@
 /**
- * Federation: policies link exchanges and queues of this cluster with others, the upstreams. Start with
+ * Federation: policies link exchanges and queues in this cluster to those of upstream brokers. Start with
  * {@link io.leveret.node.bridge.federation.FederationPlanner}.
  */
 @NullMarked

@@ -12,9 +12,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Chooses the definitions that follow from the cluster that is left. Only what is new or changed there follows, so that a
- * binding which a client has removed on the other side stays removed. A missing queue always follows, because it may have
- * messages. Nothing is deleted. Pure, one thread.
+ * Selects the definitions to copy from the cluster that is being migrated from. Only new or changed objects are copied,
+ * so that a binding which a client has removed at the destination stays removed. A missing queue is always copied,
+ * because it may hold messages. Nothing is deleted. Deterministic; not thread-safe.
  */
 public final class DefinitionChangeFilter {
     private static final String VHOST = "vhost";
@@ -24,7 +24,7 @@ public final class DefinitionChangeFilter {
     private static final String BINDINGS = "bindings";
     private static final String PARAMETERS = "parameters";
 
-    /** What a queue needs, in the order of an import. */
+    /** The kinds of objects that a queue depends on, in import order. */
     public static final List<String> TOPOLOGY_KINDS = List.of(VHOSTS, "exchanges", QUEUES, BINDINGS);
 
     public static final List<String> ALL_KINDS = Stream.concat(
@@ -33,7 +33,7 @@ public final class DefinitionChangeFilter {
             .toList();
 
     private final List<String> kinds;
-    /** The objects of the last round; null before the first. */
+    /** The source's objects in the previous round; null before the first round. */
     private @Nullable Set<JsonNode> previousObjects;
 
     public DefinitionChangeFilter(List<String> kinds) {
@@ -56,7 +56,7 @@ public final class DefinitionChangeFilter {
                 || (kind.equals(QUEUES) && object.path(NAME).asString("").equals(MigrationPlanner.TEST_QUEUE));
     }
 
-    /** The part of one definitions file that is to be added to the cluster of the other. */
+    /** Returns the objects in the source's definitions that should be added to the destination. */
     public ObjectNode selectChanges(JsonNode source, JsonNode destination) {
         Set<List<Object>> present = new HashSet<>();
         kinds.forEach(kind -> destination.path(kind).forEach(object -> present.add(identity(kind, object))));
@@ -78,7 +78,7 @@ public final class DefinitionChangeFilter {
                     case BINDINGS -> missingQueues.contains(List.of(object.path(VHOST), object.path("destination")));
                     default -> false;
                 };
-                // What a client declares cannot be replaced, but users, permissions and policies can.
+                // Objects that clients declare cannot be replaced, but users, permissions and policies can.
                 boolean isNew = previousObjects == null
                         ? isMissing && isSafeToAdd(kind, object, present)
                         : !previousObjects.contains(object) && (isMissing || !TOPOLOGY_KINDS.contains(kind));
@@ -90,13 +90,20 @@ public final class DefinitionChangeFilter {
         return selected;
     }
 
-    /** Without an earlier round, what is missing may have been deleted. A revoked right must not come back. */
+    /**
+     * Returns whether a missing object may be added in the first round. It may have been deleted deliberately, and a
+     * revoked permission must not be restored.
+     */
     private static boolean isSafeToAdd(String kind, JsonNode object, Set<List<Object>> present) {
         JsonNode vhost = JsonNodeFactory.instance.objectNode().set(NAME, object.path(VHOST));
         return TOPOLOGY_KINDS.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
     }
 
-    /** Ends a round. @param skipped objects of the file that could not be added; new ones are tried again */
+    /**
+     * Records the end of a round.
+     *
+     * @param skipped the objects that could not be added; new ones are retried in the next round
+     */
     public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
         Set<JsonNode> currentObjects = new HashSet<>();
         kinds.forEach(kind -> source.path(kind).forEach(currentObjects::add));

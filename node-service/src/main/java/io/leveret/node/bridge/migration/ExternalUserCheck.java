@@ -13,7 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Finds the users of another cluster that come from LDAP, OAuth 2 or HTTP, and so do not move with its definitions. Pure. */
+/**
+ * Finds the users of another cluster that authenticate through LDAP, OAuth 2 or HTTP, and are therefore not migrated
+ * with its definitions. Deterministic.
+ */
 public final class ExternalUserCheck {
     private static final String PLUGIN_PREFIX = "rabbitmq_auth_backend_";
     private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
@@ -24,9 +27,9 @@ public final class ExternalUserCheck {
     private ExternalUserCheck() {}
 
     /**
-     * @param connections the answer of {@code /api/connections}
-     * @param nodes the answer of {@code /api/nodes}, which has no plugins if statistics are off
-     * @param chain the backends of this node
+     * @param connections the response from {@code /api/connections}
+     * @param nodes the response from {@code /api/nodes}, which lists no plugins if statistics are disabled
+     * @param chain the authentication backends of this node
      */
     public static List<MigrationFinding> findings(
             JsonNode definitions, JsonNode connections, JsonNode nodes, List<ChainLink> chain) {
@@ -57,7 +60,7 @@ public final class ExternalUserCheck {
                 .anyMatch(element -> element.asString("").equals(plugin));
     }
 
-    /** The number of connections of each user who is not in the definitions. */
+    /** Returns the connection count of each user who is not in the definitions. */
     private static Map<String, Integer> undefinedUsers(JsonNode definitions, JsonNode connections) {
         Map<String, Integer> users = new TreeMap<>();
         connections.forEach(element -> users.merge(element.path("user").asString(""), 1, Integer::sum));

@@ -1,8 +1,7 @@
 package io.leveret.node.bridge.migration;
 
-/** The other cluster cannot be used. The message is a sentence for the operator, without passwords. */
+/** Thrown when the other cluster is unusable. The message is meant for the operator, and contains no passwords. */
 public final class MigrationException extends Exception {
-    /** @param reason a sentence */
     public MigrationException(String reason) {
         super(reason);
     }

@@ -17,10 +17,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bridge between a queue here and the queue of the same name in the other cluster.
+ * The bridge between a local queue and the queue of the same name in the other cluster.
  *
- * @param remoteAddresses addresses of the other cluster, with the vhost
- * @param isReverse whether it takes messages here and gives them to the other cluster
+ * @param remoteAddresses the addresses of the other cluster, including the vhost
+ * @param isReverse whether messages move from this cluster back to the other one
  */
 public record MigrationLink(
         QueueDefinition queue,
@@ -29,12 +29,12 @@ public record MigrationLink(
         boolean isDraining,
         @Nullable Creator author)
         implements BridgePlan {
-    /** What the other cluster shows as the name of the connections. */
+    /** The connection name that the other cluster displays. */
     public static final String CONNECTION_NAME = "Leveret migration";
 
     private static final int PREFETCH = 1_000;
     private static final int RECONNECT_SECONDS = 2;
-    /** The clients of the side that gives go first. */
+    /** A low consumer priority, so that the source's own clients are served first. */
     private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
 
     public QueueName name() {
@@ -99,7 +99,7 @@ public record MigrationLink(
         return RECONNECT_SECONDS;
     }
 
-    /** A migration spans all vhosts, so it takes the tag instead of permissions. */
+    /** A migration spans all vhosts, so it requires the administrator tag instead of permissions. */
     @Override
     public void checkCreatorPermissions(BridgePermissions permissions) {
         permissions.checkerFor(author).checkAdministrator("the migration");
@@ -122,7 +122,7 @@ public record MigrationLink(
                 : (delivery, nowMillis) -> delivery.message();
     }
 
-    /** The bridge runs where its messages are stored. */
+    /** The bridge runs on the node that stores its messages. */
     @Override
     public QueueName colocatedQueue() {
         return name();

@@ -17,9 +17,9 @@ import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One bridge for each queue, while a {@link Migration} is under way. */
+/** Plans one bridge per queue while a {@link Migration} is in progress. */
 public final class MigrationPlanner implements Planner {
-    /** The queue that {@code start} makes at both sides to see that a message gets through. */
+    /** The queue that {@code start} creates in both clusters, to verify that a message gets through. */
     public static final String TEST_QUEUE = "leveret-migration-test";
 
     private static final String TASK_PREFIX = "migration ";
@@ -79,12 +79,12 @@ public final class MigrationPlanner implements Planner {
         }
     }
 
-    /** An exclusive queue belongs to one connection, and nobody can empty a stream. */
+    /** Excludes exclusive queues, which belong to one connection, and streams, which cannot be emptied. */
     private static boolean isMigratable(QueueDefinition queue) {
         return !queue.isExclusive() && !"stream".equals(queue.arguments().get("x-queue-type"));
     }
 
-    /** Release 0.3.0 has stored addresses without a check. One that is usable is enough. */
+    /** Returns the usable addresses, of which one is enough. Release 0.3.0 stored addresses without validation. */
     public static List<BrokerAddress> addresses(Migration migration, VhostName vhost) throws BridgeException {
 
         List<BrokerAddress> addresses = new ArrayList<>();

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Says of each object of another cluster what becomes of it here. Pure. */
+/** Reports how each object of another cluster would be migrated to this one. Deterministic. */
 public final class MigrationReview {
-    /** Parameters that work by themselves, and would work in both clusters at a time. */
+    /** Parameter components that move messages on their own, and must not be active in both clusters. */
     private static final Set<String> DEFERRED_COMPONENTS =
             Set.of("shovel", "federation-upstream", "federation-upstream-set");
 
@@ -35,10 +35,10 @@ public final class MigrationReview {
 
     /**
      * @param definitions a definitions file
-     * @param queues the answer of {@code /api/queues}; empty when the other cluster was not asked
-     * @param validator why an object cannot be added here, by its kind; null when it can
-     * @param policyDifferences how the policy or the mirrors of a queue differ here, or how a policy applies differently
-     * @param isLocalUser whether this cluster has a user of that name
+     * @param queues the response from {@code /api/queues}; empty if the other cluster was not queried
+     * @param validator returns why an object of a given kind cannot be imported, or null if it can
+     * @param policyDifferences describes how a policy, or a queue's policy or mirrors, would differ in this cluster
+     * @param isLocalUser tests whether this cluster has a user with the given name
      */
     public MigrationReview(
             JsonNode definitions,
@@ -53,7 +53,7 @@ public final class MigrationReview {
         this.isLocalUser = isLocalUser;
     }
 
-    /** Whether a parameter is added only when the migration is finished. */
+    /** Returns whether the import of a parameter is deferred until the migration is finished. */
     public static boolean isDeferred(JsonNode parameter) {
         return DEFERRED_COMPONENTS.contains(parameter.path("component").asString(""));
     }
@@ -62,7 +62,7 @@ public final class MigrationReview {
         return queue.path("vhost").asString("") + '\0' + queue.path(NAME).asString("");
     }
 
-    /** @param listeners as {@code /api/overview} lists them; empty when the other cluster was not asked */
+    /** @param listeners the listeners from {@code /api/overview}; empty if the other cluster was not queried */
     public List<MigrationFinding> findings(JsonNode listeners) {
         for (JsonNode element : listeners) {
             String protocol = element.path("protocol").asString("");
@@ -96,7 +96,7 @@ public final class MigrationReview {
         return findings;
     }
 
-    /** Says how an object differs here; null if it does not. */
+    /** Describes how an object would differ in this cluster, or returns null if it would not. */
     @FunctionalInterface
     public interface Difference {
         @Nullable
@@ -126,7 +126,7 @@ public final class MigrationReview {
         return first == null ? second : second == null ? first : first + "; " + second;
     }
 
-    /** What an operator knows an object of a definitions file by. */
+    /** Returns the name by which operators identify an object in a definitions file. */
     public static String displayName(String kind, JsonNode object) {
         return switch (kind) {
             case "bindings" ->
@@ -161,7 +161,7 @@ public final class MigrationReview {
         return null;
     }
 
-    /** What could stop a queue on its way. */
+    /** Returns a warning about a condition that could stop the queue's migration, or null if there is none. */
     private @Nullable String queueWarning(JsonNode queue) {
         JsonNode liveQueue = liveQueues.get(queueKey(queue));
         if (liveQueue == null) {

@@ -10,15 +10,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** How a migration changes messages on the way back. On the way here they stay as they are. Pure. */
+/** Transforms messages that move back to the other cluster. Incoming ones are unchanged. Deterministic. */
 final class MigrationTransformers {
     private static final String CC_HEADER = "CC";
 
     private MigrationTransformers() {}
 
     /**
-     * A message for a queue of the other cluster is published through its default exchange, the only way into one queue.
-     * There CC would route copies again, and the user id must be that of the bridge. Headers keep the originals.
+     * Returns a transformer that publishes through the default exchange, the only way to reach a single remote queue.
+     * It removes CC, which would route copies again, and the user id, which must match the bridge's user. The original
+     * values are kept in headers.
      */
     static MessageTransformer forReverseMigration(String queue) {
         return (delivery, nowMillis) -> {

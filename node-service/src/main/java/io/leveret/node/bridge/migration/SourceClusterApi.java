@@ -24,7 +24,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The HTTP API of the cluster that is left. Its calls block. Any thread. */
+/** A client for the HTTP API of the cluster that is being migrated from. Blocking. Thread-safe. */
 public final class SourceClusterApi {
     private static final String ADDRESS_HINT = "the address of the other cluster must be that of its HTTP API, with an"
             + " administrator: http://user:password@host:15672";
@@ -32,7 +32,7 @@ public final class SourceClusterApi {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
     private static final int READ_TIMEOUT_MILLIS = 20_000;
 
-    /** The definitions of 100,000 queues take about 20 MB. */
+    /** Maximum response size. The definitions of 100,000 queues take about 20 MB. */
     private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     private static final int UNAUTHORIZED = 401;
@@ -47,7 +47,10 @@ public final class SourceClusterApi {
     private final String amqpQuery;
     private final ClientTls tls;
 
-    /** @param address such as {@code http://user:password@host:15672}, perhaps with the TLS parameters of an AMQP URI */
+    /**
+     * @param address a URL such as {@code http://user:password@host:15672}, optionally with the TLS parameters of an
+     *     AMQP URI
+     */
     public SourceClusterApi(String address) throws MigrationException {
         HostUri uri = parseAddress(address);
         if (uri.user() == null
@@ -66,12 +69,12 @@ public final class SourceClusterApi {
         } catch (IllegalArgumentException e) {
             throw new MigrationException("the address of the other cluster " + e.getMessage());
         }
-        // An AMQP URI is not verified by default.
+        // Unlike HTTPS, an AMQP URI does not verify the certificate by default.
         boolean needsVerify = uri.scheme().equals("https") && !uri.options().containsKey("verify");
         amqpQuery = needsVerify ? (uri.rawQuery() + "&verify=verify_peer").replaceFirst("^&", "") : uri.rawQuery();
     }
 
-    /** The exception of an invalid URI has its text, so it is not passed on. */
+    /** Parses the address. The cause of a failure is not chained, because it contains the URI with its password. */
     private static HostUri parseAddress(String address) throws MigrationException {
         try {
             return HostUri.parse(address);
@@ -85,17 +88,17 @@ public final class SourceClusterApi {
         return host;
     }
 
-    /** The address without user and password. */
+    /** Returns the address without user and password. */
     public String baseUrl() {
         return baseUrl;
     }
 
-    /** @param path such as {@code /api/overview} */
+    /** @param path an API path, such as {@code /api/overview} */
     public JsonNode get(String path) throws MigrationException {
         return send("GET", path, null);
     }
 
-    /** @param body null for none */
+    /** @param body the value to send as JSON, or null for no body */
     public JsonNode send(String method, String path, @Nullable Object body) throws MigrationException {
         try {
             HttpURLConnection request = open(method, path);
@@ -120,7 +123,7 @@ public final class SourceClusterApi {
         }
     }
 
-    /** The newer client of the JDK refuses host names with underscores. */
+    /** Uses {@code HttpURLConnection}, because the JDK's newer client rejects host names with underscores. */
     private HttpURLConnection open(String method, String path) throws IOException {
         String credentials =
                 Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
@@ -153,9 +156,9 @@ public final class SourceClusterApi {
     }
 
     /**
-     * The AMQP addresses of its nodes, without a vhost. The first is the machine that answers the HTTP API. Nodes whose
-     * host names are unknown here, or fit in no URI, are left out. They inherit the query parameters.
-     * After HTTPS they have TLS, and are verified as it is.
+     * Returns the AMQP addresses of the cluster's nodes, without a vhost, starting with the host that serves the HTTP
+     * API. Nodes whose host names cannot be resolved or are invalid in a URI are omitted. The addresses inherit the
+     * query parameters. If the API uses HTTPS, they use TLS with the same verification.
      */
     public List<String> amqpAddresses() throws MigrationException {
         return amqpAddresses(get("/api/overview"), SourceClusterApi::isResolvable);
@@ -219,7 +222,7 @@ public final class SourceClusterApi {
         }
     }
 
-    /** A path of the API from its segments, which are encoded. */
+    /** Builds an API path from the given segments, and percent-encodes them. */
     public static String path(String... segments) {
         StringBuilder path = new StringBuilder("/api");
         for (String segment : segments) {

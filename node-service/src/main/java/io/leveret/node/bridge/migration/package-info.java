@@ -1,4 +1,4 @@
-/** The move from a running RabbitMQ cluster to this one: what is moved, and the links that move it. */
+/** Migration from a running RabbitMQ cluster to this one: selects the objects to migrate, and plans their links. */
 @NullMarked
 package io.leveret.node.bridge.migration;
 

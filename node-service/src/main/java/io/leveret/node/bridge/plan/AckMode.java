@@ -1,10 +1,10 @@
 package io.leveret.node.bridge.plan;
 
-/** When a message is acknowledged at its source. */
+/** Determines when a message is acknowledged at its source. */
 public enum AckMode {
-    /** When the target has confirmed it. Nothing is lost; a failure may repeat messages. */
+    /** After the target has confirmed it. No messages are lost, but a failure may cause duplicates. */
     ON_CONFIRM("on-confirm"),
-    /** When it is published. A failure may lose or repeat messages. */
+    /** After it is published. A failure may lose or duplicate messages. */
     ON_PUBLISH("on-publish"),
     /** Before it is published. A failure may lose messages. */
     NO_ACK("no-ack");
@@ -15,7 +15,7 @@ public enum AckMode {
         this.parameterValue = parameterValue;
     }
 
-    /** The word in parameters. */
+    /** Returns the value that selects this mode in a runtime parameter. */
     public String parameterValue() {
         return parameterValue;
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.bridge.plan;
 
-/** A bridge cannot run now. The message tells an operator why, and never has a password. */
+/** Thrown when a bridge cannot run at present. The message is meant for operators, and never contains a password. */
 public final class BridgeException extends Exception {
     private final boolean isHarmless;
 
@@ -8,7 +8,7 @@ public final class BridgeException extends Exception {
         this(reason, false);
     }
 
-    /** @param isHarmless there is nothing to move, so nobody needs to act */
+    /** @param isHarmless whether there is merely nothing to transfer, so that no action is required */
     public BridgeException(String reason, boolean isHarmless) {
         super(reason, null, false, false);
         this.isHarmless = isHarmless;

@@ -10,8 +10,9 @@ import io.leveret.node.broker.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rights that a bridge takes in this cluster. They are checked when it is saved, when it connects, and for each message,
- * so a bridge never outlasts a right of its author. Its ends check what it declares on the way. Any thread.
+ * Checks the permissions that a bridge needs in this cluster. They are checked when it is saved, when it connects and
+ * for each message, so a bridge stops when its creator loses a permission. Declarations are checked separately, by its
+ * source and target. Thread-safe.
  */
 public final class BridgePermissions {
     private final Permissions permissions;
@@ -20,12 +21,12 @@ public final class BridgePermissions {
         this.permissions = permissions;
     }
 
-    /** The rights of a user; for null those of the operator. */
+    /** Returns the permission checker for a user, or for the operator if {@code user} is null. */
     public PermissionChecker checkerFor(@Nullable Creator user) {
         return new PermissionChecker(permissions, user);
     }
 
-    /** Why the bridge may not run now; null if it may. */
+    /** Returns the reason why the bridge may not run at present, or null if it may. */
     public @Nullable String refusalReason(BridgePlan plan) {
         try {
             plan.checkCreatorPermissions(this);
@@ -37,7 +38,7 @@ public final class BridgePermissions {
         }
     }
 
-    /** @throws AccessRefusedException unless the user may read the source, wherever it is in this cluster */
+    /** @throws AccessRefusedException unless the user may read the source at each of its local addresses */
     public void checkSource(@Nullable Creator user, SourceSettings source) {
         PermissionChecker checker = checkerFor(user);
         SourceSpec spec = source.spec();
@@ -58,7 +59,7 @@ public final class BridgePermissions {
         }
     }
 
-    /** Without a queue or an exchange, each message names its own exchange, which the target checks. */
+    /** If neither queue nor exchange is set, each message has its own exchange, which the target checks on publish. */
     private static void checkTarget(PermissionChecker checker, TargetSettings target) {
         String exchange = target.queue() == null ? target.exchange() : "";
         for (BrokerAddress address : target.addresses()) {

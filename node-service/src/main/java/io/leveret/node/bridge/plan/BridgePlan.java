@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one bridge does. A running bridge goes on while the next plan equals its own. */
+/** The specification of one bridge. A running bridge is not restarted as long as its plan stays equal. */
 public interface BridgePlan {
     /** The feature that a bridge serves. */
     enum Kind {
@@ -22,19 +22,19 @@ public interface BridgePlan {
     }
 
     /**
-     * What operators know a bridge by.
+     * Identifies a bridge to operators.
      *
-     * @param name of the shovel, or of the queue or exchange here
-     * @param upstream empty unless it is a federation link
+     * @param name the name of the shovel, or of the local queue or exchange
+     * @param upstream empty unless the bridge is a federation link
      */
     record Label(Kind kind, VhostName vhost, String name, String upstream) {}
 
     Label label();
 
-    /** A name for logs. */
+    /** Returns the bridge's name for log messages. */
     String displayName();
 
-    /** What another broker shows as the name of the connection. Sources of the same name share a connection. */
+    /** Returns the connection name that the remote broker displays. Sources with the same name share a connection. */
     String connectionName();
 
     SourceSettings source();
@@ -43,66 +43,73 @@ public interface BridgePlan {
 
     AckMode ackMode();
 
-    /** The first pause after a failure; 0: the bridge does not try again. */
+    /** Returns the initial reconnect delay, or 0 if the bridge does not reconnect. */
     int reconnectSeconds();
 
-    /** Whose permissions count at a source in this cluster; null for the operator, who may do everything. */
+    /** Returns the user whose permissions apply at a local source, or null for the operator, who is unrestricted. */
     @Nullable
     Creator sourceUser();
 
-    /** Whose permissions count at a target in this cluster; null for the operator. */
+    /** Returns the user whose permissions apply at a local target, or null for the operator. */
     @Nullable
     Creator targetUser();
 
-    /** Throws {@link io.leveret.node.broker.auth.AccessRefusedException} if a right is missing, besides those at the ends. */
+    /**
+     * Checks any permissions that the creator needs besides those at source and target. Throws
+     * {@link io.leveret.node.broker.auth.AccessRefusedException} if one is missing.
+     */
     default void checkCreatorPermissions(BridgePermissions permissions) {}
 
-    /** Changes messages on their way. @param endpoints the two ends that are in use */
+    /** Returns the transformer for messages that are transferred between the given endpoints. */
     MessageTransformer transformer(BridgeEndpoints endpoints);
 
-    /** What is declared at the source before the bridge reads it. */
+    /** Returns the objects to declare at the source before consuming. */
     default Declarations sourceDeclarations() {
         return Declarations.NONE;
     }
 
-    /** What is declared at the target before the bridge publishes. */
+    /** Returns the objects to declare at the target before publishing. */
     default Declarations targetDeclarations() {
         return Declarations.NONE;
     }
 
-    /** What the source shows as the name of the consumer; empty: any name. */
+    /** Returns the consumer tag to use at the source, or an empty string for a generated one. */
     default String consumerTag() {
         return "";
     }
 
-    /** The bridge runs on the node that leads this queue; null: on any node. */
+    /** Returns the queue on whose leader node the bridge must run, or null if it may run on any node. */
     default @Nullable QueueName colocatedQueue() {
         return null;
     }
 
-    /** This cluster follows the definitions of the source's vhost, too; null: only the messages. */
+    /** Returns the API from which the source vhost's definitions are imported, or null to transfer only messages. */
     default @Nullable ApiAddress definitionsApi() {
         return null;
     }
 
-    /** The plan comes from this node alone. The other nodes may not know it, so this one offers to run the bridge. */
+    /** Returns whether the plan is defined locally. Other nodes may not have it, so this node claims the bridge. */
     default boolean isNodeLocal() {
         return false;
     }
 
     /**
-     * Whether a running bridge can go on with this plan instead of its own. Only what {@link #isDraining} says may differ.
+     * Returns whether a running bridge can switch to this plan without a restart. Only {@link #isDraining} may differ.
      */
     default boolean isCompatibleWith(BridgePlan runningPlan) {
         return equals(runningPlan);
     }
 
-    /** For a bridge that works on demand: whether it takes all messages now, although nobody waits for them. */
+    /** Returns whether an on-demand bridge should transfer all messages now, even if no consumer is waiting. */
     default boolean isDraining() {
         return false;
     }
 
-    /** For {@link SourceSpec.FederatedExchange}: how the queue at the source is to be bound. @param suffix names this set of bindings */
+    /**
+     * Returns the bindings that the source queue of a {@link SourceSpec.FederatedExchange} should have.
+     *
+     * @param suffix identifies this set of bindings
+     */
     default Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
         return Set.of();
     }

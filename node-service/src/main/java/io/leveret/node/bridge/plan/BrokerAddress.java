@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An AMQP URI of one end of a bridge, by RabbitMQ's specification. Without a host, such as {@code amqp:///orders}, it
- * means a vhost of this cluster.
+ * The AMQP URI of a bridge's source or target, following RabbitMQ's URI specification. A URI without a host, such as
+ * {@code amqp:///orders}, refers to a vhost of this cluster.
  *
- * @param uri the whole text, with the password
- * @param vhost null when the URI names none: that is "/"
+ * @param uri the full URI, including the password
+ * @param vhost null if the URI has no vhost, which means "/"
  */
 public record BrokerAddress(
         String uri, boolean isLocal, @Nullable String vhost) {
@@ -35,7 +35,10 @@ public record BrokerAddress(
     private static final int MAX_UNSIGNED_SHORT = 65_535;
     private static final String NUMBER_REGEX = "[0-9]{1,9}";
     private static final String MECHANISM_REGEX = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
-    /** Release 0.3.0 stored any value for these, so a wrong one must not stop a bridge. */
+    /**
+     * The valid patterns of options whose invalid values are ignored. Release 0.3.0 stored them without validation, so
+     * they must not stop a bridge.
+     */
     private static final Map<String, String> LENIENT_OPTIONS = Map.of(
             "channel_max", NUMBER_REGEX,
             "frame_max", NUMBER_REGEX,
@@ -43,14 +46,14 @@ public record BrokerAddress(
             "depth", "[0-9]{1,3}",
             "auth_mechanism", MECHANISM_REGEX + "( " + MECHANISM_REGEX + "){0,9}");
 
-    /** Does not have the text of the URI, because that may have a password. */
+    /** Thrown for an invalid URI. The message omits the URI, which may contain a password. */
     public static final class InvalidAddressException extends Exception {
         InvalidAddressException(String reason) {
             super(reason);
         }
     }
 
-    /** @throws InvalidAddressException if the text is no AMQP URI; its message begins with a verb */
+    /** @throws InvalidAddressException if the string is not a valid AMQP URI; the message starts with a verb */
     public static BrokerAddress parse(String uri) throws InvalidAddressException {
         Matcher matcher = URI_PATTERN.matcher(uri);
         if (!matcher.matches()) {
@@ -83,7 +86,7 @@ public record BrokerAddress(
         return vhost;
     }
 
-    /** How to connect to an address that is not local. As in RabbitMQ, unknown query parameters are ignored. */
+    /** Returns the connection settings of a remote address. As in RabbitMQ, unknown query parameters are ignored. */
     public ClientSettings settings() throws InvalidAddressException {
         try {
             HostUri hostUri = HostUri.parse(uri);
@@ -111,7 +114,7 @@ public record BrokerAddress(
         }
     }
 
-    /** A sentence for the status of a link with these addresses, if one has TLS but accepts any certificate. */
+    /** Returns a warning for a link's status if one of its addresses uses TLS without verifying the certificate. */
     public static Optional<String> unverifiedTlsWarning(Stream<BrokerAddress> addresses) {
         return addresses
                 .filter(BrokerAddress::isUnverified)
@@ -125,11 +128,11 @@ public record BrokerAddress(
             ClientTls tls = isLocal ? null : settings().tls();
             return tls != null && !tls.isVerifying();
         } catch (InvalidAddressException e) {
-            return false; // it never connects, and the status says why
+            return false; // such an address never connects, and the status reports why
         }
     }
 
-    /** The query parameters whose values are invalid, and so ignored. */
+    /** Returns the query parameters that are ignored because their values are invalid. */
     public List<String> ignoredOptions() {
         try {
             return isLocal ? List.of() : invalidOptions(HostUri.parse(uri).options());
@@ -164,27 +167,26 @@ public record BrokerAddress(
         return text == null ? defaultValue : Integer.parseInt(text);
     }
 
-    /** The address of a vhost of this cluster. */
+    /** Returns the address of a vhost in this cluster. */
     public static BrokerAddress local(VhostName vhost) {
         return new BrokerAddress("amqp:///" + PercentEncoding.encode(vhost.value()), true, vhost.value());
     }
 
-    /** The same address, with this vhost if it names none. */
+    /** Returns this address, with the given vhost as the default if the URI has none. */
     public BrokerAddress withDefaultVhost(VhostName defaultVhost) {
         return vhost == null ? new BrokerAddress(uri, isLocal, defaultVhost.value()) : this;
     }
 
-    /** The name of the vhost. */
     public String vhostName() {
         return vhost == null ? "/" : vhost;
     }
 
-    /** The vhost of this cluster that a local address means. */
+    /** Returns the vhost that a local address refers to. */
     public VhostName localVhost() {
         return new VhostName(vhostName());
     }
 
-    /** The URI without user, password and options, as lists and headers show it. */
+    /** Returns the URI without user, password and options, as shown in listings and headers. */
     public String redactedUri() {
         String withoutQuery = uri.replaceFirst("\\?.*", "");
         int atSignIndex = withoutQuery.lastIndexOf('@');
@@ -193,7 +195,7 @@ public record BrokerAddress(
                 : withoutQuery.substring(0, withoutQuery.indexOf("://") + 3) + withoutQuery.substring(atSignIndex + 1);
     }
 
-    /** Without the password: the text of a record is what logs show. */
+    /** Omits the password, because this string appears in logs. */
     @Override
     public String toString() {
         return redactedUri();

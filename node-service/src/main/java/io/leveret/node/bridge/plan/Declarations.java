@@ -4,36 +4,34 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a bridge declares at one of its ends, each time it connects. Queues and exchanges that exist stay as they are. As in
- * AMQP, the broker names a queue that is declared without a name, and an empty name later means the last declared queue.
+ * The objects that a bridge declares at its source or target each time it connects. Existing queues and exchanges are
+ * left unchanged. As in AMQP, the broker generates a name for an unnamed queue, and an empty name in a later step
+ * refers to the last declared queue.
  */
 public record Declarations(List<Step> steps) {
-    /** Nothing is declared. */
     public static final Declarations NONE = new Declarations(List.of());
 
-    /** One declaration. */
     public sealed interface Step {}
 
-    /** A queue. One without a name ends with the bridge. */
+    /** Declares a queue. An unnamed queue is deleted when the bridge stops. */
     public record QueueStep(SourceSpec.Queue queue) implements Step {}
 
-    /** A binding of a queue, or of another exchange. */
+    /** Binds a queue or an exchange to a source exchange. */
     public record BindingStep(String source, String destination, boolean isToQueue, UpstreamBinding binding)
             implements Step {}
 
-    /** A queue that somebody else declares. The bridge does not run without it. */
+    /** Requires a predeclared queue. The bridge does not run while it is missing. */
     public record PredeclaredQueueStep(String queue) implements Step {}
 
-    /** An exchange. */
     public record ExchangeStep(ExchangeSpec exchange) implements Step {}
 
-    /** The steps of the other declarations, and then these. */
+    /** Returns declarations that run the steps of {@code first} before those of this instance. */
     public Declarations prepend(Declarations first) {
         return new Declarations(
                 Stream.concat(first.steps.stream(), steps.stream()).toList());
     }
 
-    /** @return the name of the last queue; empty if there is none */
+    /** Runs all steps, and returns the name of the last declared queue, or an empty string if there is none. */
     public String declare(Topology topology) throws BridgeException {
         String lastQueue = "";
         for (Step each : steps) {

@@ -15,11 +15,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URI of another broker or its HTTP API, with decoded parts. A host name may have underscores, as the names of
- * containers often do, although {@link URI} finds no host in such a text.
+ * The URI of a remote broker or its HTTP API, with decoded components. Unlike with {@link URI}, the host name may
+ * contain underscores, as container names often do.
  *
- * @param port -1 when it has none
- * @param password null when it has none, like the user
+ * @param port -1 if absent
+ * @param password null if absent, as is the user
  */
 public record HostUri(
         String scheme,
@@ -35,7 +35,10 @@ public record HostUri(
             Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
     private static final Pattern UNSAFE_CHARACTERS = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
 
-    /** @throws URISyntaxException when the text is no URI with a host; only its reason is free of the password */
+    /**
+     * @throws URISyntaxException if the URI is invalid or has no host; only its reason is safe to log, since its
+     *     message contains the password
+     */
     public static HostUri parse(String rawUri) throws URISyntaxException {
         String text = escape(rawUri);
         Matcher hostMatcher = HOST_PATTERN.matcher(text);
@@ -65,8 +68,8 @@ public record HostUri(
     }
 
     /**
-     * RabbitMQ takes characters literally that {@link URI} refuses. A space is allowed only in the path, because a password is
-     * hidden in logs and listings only up to the first one.
+     * Escapes characters that RabbitMQ accepts literally but {@link URI} rejects. A space is allowed only in the path,
+     * because logs and listings mask a password only up to the first space.
      */
     private static String escape(String text) {
         Matcher matcher = URI_PATTERN.matcher(text);
@@ -81,7 +84,10 @@ public record HostUri(
         return UNSAFE_CHARACTERS.matcher(component).replaceAll(match -> PercentEncoding.encode(match.group()));
     }
 
-    /** The query parameters. The first of a name counts, but all for auth_mechanism are joined with spaces. */
+    /**
+     * Returns the query parameters. For a repeated name the first value wins, except that the values of auth_mechanism
+     * are joined with spaces.
+     */
     public Map<String, String> options() {
         Map<String, String> options = new HashMap<>();
         for (String parameter : rawQuery.split("&")) {
@@ -97,12 +103,12 @@ public record HostUri(
         return options;
     }
 
-    /** @throws IllegalArgumentException for a % without two hexadecimal digits */
+    /** @throws IllegalArgumentException if a % is not followed by two hexadecimal digits */
     static String percentDecode(String text) {
         return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /** Without the password: the text of a record is what logs show. */
+    /** Omits the password, because this string appears in logs. */
     @Override
     public String toString() {
         return host;

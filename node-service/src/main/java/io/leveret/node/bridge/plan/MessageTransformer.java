@@ -3,14 +3,14 @@ package io.leveret.node.bridge.plan;
 import io.leveret.node.broker.message.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Changes messages on their way from the source to the target. Called on one thread. */
+/** Transforms messages between the source and the target. Called on a single thread. */
 @FunctionalInterface
 public interface MessageTransformer {
     /**
-     * The message as the target gets it.
+     * Returns the message to publish at the target.
      *
-     * @param nowMillis the time since 1970
-     * @return null when the message is not to be forwarded: it leaves its source as if it had been
+     * @param nowMillis the current time in epoch milliseconds
+     * @return null to drop the message, which is then acknowledged at its source as if it had been forwarded
      */
     @Nullable
     Message transform(SourceMessage delivery, long nowMillis);

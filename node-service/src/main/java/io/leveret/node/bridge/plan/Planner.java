@@ -3,17 +3,17 @@ package io.leveret.node.bridge.plan;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 
-/** Says which bridges the cluster should have. All nodes come to the same result. Called on one event loop. */
+/** Determines which bridges the cluster should have. All nodes compute the same result. Called on one event loop. */
 public interface Planner {
-    /** Adds its plans. The name of a task begins with a word that no other planner uses. */
+    /** Adds this planner's plans. Each task name starts with a prefix that is unique to the planner. */
     void plan(ClusterImage image, Plans plans);
 
     /**
-     * Whether a change may have changed the plans, or the bindings that their sources should have. Changes of parameters,
-     * vhosts and nodes always count.
+     * Returns whether a change may affect the plans, or the desired bindings of their sources. Changes to parameters,
+     * vhosts and nodes always trigger planning.
      */
     boolean isAffectedBy(ClusterDelta delta);
 
-    /** The bridge has moved all that it should. */
+    /** Called when a bridge has reached its message limit. */
     default void onCompleted(BridgePlan plan) {}
 }

@@ -16,16 +16,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bridges that the cluster should have, and those that cannot be planned, with the reasons. All nodes plan from the
- * same stored definitions, so a fault must end with its bridge. One thread.
+ * The result of planning: the bridges that the cluster should have, and the reasons why others could not be planned.
+ * All nodes plan from the same stored definitions, so a failure must be confined to its own bridge. Not thread-safe.
  */
 public final class Plans {
     /**
-     * What bridges are planned for.
+     * The object for which bridges are planned.
      *
-     * @param task the task of the bridge, or the start of the tasks of several
-     * @param kind such as {@code shovel}
-     * @param upstream of a federation link; empty for other bridges, and for all links of a queue or an exchange
+     * @param task the bridge's task name, or the common prefix of several
+     * @param kind a description such as {@code shovel}
+     * @param upstream the upstream of a federation link; empty for other bridges, and if the subject covers all links
+     *     of a queue or exchange
      */
     public record Subject(String task, String kind, String vhost, String name, String upstream) {
         public Subject(String task, String kind, VhostName vhost, String name) {
@@ -46,8 +47,8 @@ public final class Plans {
     }
 
     /**
-     * @param reason for operators
-     * @param cause for the log; null when the definition is simply not valid
+     * @param reason a message for operators
+     * @param cause the exception to log; null if the definition is merely invalid
      */
     public record Failure(
             Subject subject, String reason, @Nullable Throwable cause) {}
@@ -55,21 +56,21 @@ public final class Plans {
     /** Adds the plans for one subject. */
     @FunctionalInterface
     public interface PlanningStep {
-        /** @throws BridgeException with the reason why there is no plan */
+        /** @throws BridgeException if the subject cannot be planned */
         void run() throws BridgeException;
     }
 
     private final Map<String, BridgePlan> byTask = new TreeMap<>();
     private final Map<String, Failure> failures = new TreeMap<>();
 
-    /** Tasks that wait for the promotion of a vhost. */
+    /** Tasks that are suspended until their vhost is promoted. */
     private final Set<String> suspendedTasks = new HashSet<>();
 
-    /** What these planners want. */
+    /** Runs the given planners, and collects their plans. */
     public static Plans of(ClusterImage image, List<? extends Planner> planners) {
         Plans plans = new Plans();
         for (Planner planner : planners) {
-            // Nobody knows which tasks it would have had, and all begin with the empty text.
+            // If the planner fails, its tasks are unknown. The empty prefix matches all of them.
             Subject plannerSubject =
                     new Subject("", "planner", "", planner.getClass().getSimpleName(), "");
             plans.tryPlan(plannerSubject, () -> planner.plan(image, plans));
@@ -83,7 +84,7 @@ public final class Plans {
         return plans;
     }
 
-    /** A bridge must not run in both clusters of a pair, nor publish during a switchover. */
+    /** A bridge is suspended so that it never runs in both clusters of a pair, or publishes during a switchover. */
     private static boolean isSuspended(BridgePlan plan, DefinitionsImage image) {
         return image.role(plan.label().vhost()) != VhostReplicationState.Role.ACTIVE
                 || plan.target().addresses().stream()
@@ -96,7 +97,7 @@ public final class Plans {
                         && entry.getValue().role() == VhostReplicationState.Role.YIELDING);
     }
 
-    /** Plans for a subject. If that throws, the subject has failed, and planning goes on with the others. */
+    /** Plans one subject. An exception is recorded as that subject's failure, and does not affect the others. */
     public void tryPlan(Subject subject, PlanningStep step) {
         Throwable error = FaultIsolation.runCatching(() -> {
             try {
@@ -110,9 +111,9 @@ public final class Plans {
         }
     }
 
-    /** Called inside {@link #tryPlan}. */
+    /** Adds a plan. Must be called from within {@link #tryPlan}. */
     public void add(String task, BridgePlan plan) {
-        // A plan derives these on demand. If it cannot, that should show here.
+        // Plans compute these lazily. Call them now, so that an exception is recorded as a planning failure.
         plan.source();
         plan.target();
         plan.colocatedQueue();
@@ -131,7 +132,7 @@ public final class Plans {
         return Collections.unmodifiableCollection(failures.values());
     }
 
-    /** Whether a task without a plan may still be wanted. What it has at its source must stay then. */
+    /** Returns whether a task without a plan may still be needed, in which case its source queue must be kept. */
     public boolean mayStillBeNeeded(String task) {
         return suspendedTasks.contains(task) || failures.keySet().stream().anyMatch(task::startsWith);
     }

@@ -5,7 +5,7 @@ import io.leveret.node.broker.message.Message;
 /**
  * A message that a source has delivered.
  *
- * @param tag names it in {@code Source.acknowledge}; a later message has a higher tag
- * @param isRedelivered it was delivered before, so the target may have it already
+ * @param tag the delivery tag for {@code Source.acknowledge}; tags increase with each message
+ * @param isRedelivered whether it was delivered before, so that the target may already have it
  */
 public record SourceMessage(long tag, Message message, boolean isRedelivered) {}

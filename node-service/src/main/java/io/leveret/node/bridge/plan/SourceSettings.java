@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where a bridge takes messages.
+ * The settings of a bridge's source.
  *
- * @param addresses one of them is used, chosen at random
- * @param prefetch how many messages may be on their way, at least 1
- * @param messageLimit after so many messages the bridge is done; {@link #UNLIMITED} or {@link #QUEUE_LENGTH}
- * @param isOnDemand messages are taken only while consumers of the target queue have nothing to do
+ * @param addresses the candidate addresses, one of which is chosen at random
+ * @param prefetch the maximum number of unacknowledged messages, at least 1
+ * @param messageLimit the number of messages after which the bridge completes, or {@link #UNLIMITED} or
+ *     {@link #QUEUE_LENGTH}
+ * @param isOnDemand whether the bridge only consumes while the target queue has idle consumers
  */
 public record SourceSettings(
         List<BrokerAddress> addresses,
@@ -18,9 +19,9 @@ public record SourceSettings(
         int prefetch,
         long messageLimit,
         boolean isOnDemand) {
-    /** No limit for {@link #messageLimit}. */
+    /** The value of {@link #messageLimit} for no limit. */
     public static final long UNLIMITED = -1;
 
-    /** {@link #messageLimit} is the length of the queue at the start. */
+    /** The value of {@link #messageLimit} that limits the transfer to the queue's initial length. */
     public static final long QUEUE_LENGTH = -2;
 }

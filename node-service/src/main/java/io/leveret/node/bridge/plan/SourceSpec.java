@@ -4,7 +4,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.definition.QueueKind;
 import java.util.Map;
 
-/** What a bridge reads at its source. */
+/** The queue or exchange that a bridge consumes from. */
 public sealed interface SourceSpec {
 
     /** A queue. If it is missing, it is declared with these properties. */
@@ -16,23 +16,23 @@ public sealed interface SourceSpec {
     }
 
     /**
-     * A queue that is there already. The bridge does not run while it is missing.
+     * A queue that must already exist. The bridge does not run while it is missing.
      *
      * @param isAutoDelete whether the queue is deleted with its last consumer
      */
     record ExistingQueue(String name, boolean isAutoDelete) implements SourceSpec {}
 
-    /** An exchange, by an exclusive queue that ends with the bridge. */
+    /** An exchange, consumed through an exclusive queue that is deleted when the bridge stops. */
     record Exchange(String name, String bindingKey, Map<String, Object> queueArguments) implements SourceSpec {}
 
     /**
-     * What an exchange of this cluster would get if it were there. The bridge declares a durable queue, and binds it as
-     * the exchange here is bound. Queue and bindings stay while the bridge is interrupted.
+     * The upstream side of a federated exchange. The bridge declares a durable queue at the source, with the same
+     * bindings as the local exchange. The queue and its bindings survive an interruption of the bridge.
      *
      * @param exchange the exchange at the source
-     * @param localExchange the exchange of this cluster
-     * @param queue the name of the queue, unique for this cluster and exchange
-     * @param isDeletedWithBridge whether the queue is deleted when the bridge is no longer wanted
+     * @param localExchange the exchange in this cluster
+     * @param queue the name of the queue, unique to this cluster and exchange
+     * @param isDeletedWithBridge whether the queue is deleted when the bridge is removed
      */
     record FederatedExchange(
             String exchange,

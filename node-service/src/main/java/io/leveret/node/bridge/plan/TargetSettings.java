@@ -5,12 +5,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a bridge puts messages: into a queue, to an exchange, or to the exchange that each message names.
+ * The settings of a bridge's target: a queue, an exchange, or each message's own exchange.
  *
- * @param addresses one of them is used, chosen at random
- * @param queueArguments for a queue that does not exist yet
- * @param keepsOrigin messages are put into the queue as they are, with the exchange and the routing key that they
- *     had. They are not routed. Only for a queue of this cluster
+ * @param addresses the candidate addresses, one of which is chosen at random
+ * @param queueArguments the arguments with which a missing queue is declared
+ * @param keepsOrigin whether messages are enqueued without routing, and keep their original exchange and routing key.
+ *     Only for a queue in this cluster.
  */
 public record TargetSettings(
         List<BrokerAddress> addresses,

@@ -2,19 +2,19 @@ package io.leveret.node.bridge.plan;
 
 import java.util.Map;
 
-/** Declares what a bridge needs at one of its ends. Calls wait for the answer of the broker. */
+/** Declares queues, exchanges and bindings at a bridge's source or target. Calls block until the broker responds. */
 public interface Topology {
-    /** Declares a queue, unless there is one of this name. An existing queue may have any properties. */
+    /** Declares a queue unless one with this name exists, in which case its properties are not checked. */
     void declareIfMissing(SourceSpec.Queue queue) throws BridgeException;
 
     boolean hasQueue(String queue) throws BridgeException;
 
-    /** Declares an exclusive queue with a new name. @return the name */
+    /** Declares an exclusive queue with a generated name, and returns that name. */
     String declareExclusiveQueue(Map<String, Object> arguments) throws BridgeException;
 
     boolean hasExchange(String exchange) throws BridgeException;
 
-    /** Declares a durable exchange that copies to all its bindings, takes no publishes, and ends with its last binding. */
+    /** Declares a durable, internal, auto-delete fanout exchange. */
     default void declareRelay(String exchange, Map<String, Object> arguments) throws BridgeException {
         declareExchange(new ExchangeSpec(exchange, "fanout", true, true, true, arguments));
     }
@@ -27,9 +27,9 @@ public interface Topology {
 
     void unbindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException;
 
-    /** Does nothing if there is none. */
+    /** Deletes the exchange if it exists. */
     void deleteExchange(String exchange) throws BridgeException;
 
-    /** Does nothing if there is none. */
+    /** Deletes the queue if it exists. */
     void deleteQueue(String queue) throws BridgeException;
 }

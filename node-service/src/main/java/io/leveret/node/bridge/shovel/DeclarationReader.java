@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the declarations of a static shovel: objects with a {@code method} of AMQP and its fields. */
+/** Parses the declarations of a static shovel: JSON objects with an AMQP {@code method} and its fields. */
 final class DeclarationReader {
-    /** The fields that were not read yet. */
+    /** The fields that have not been read yet. */
     private final Map<?, ?> fields;
 
     private DeclarationReader(Map<?, ?> fields) {
@@ -21,8 +21,8 @@ final class DeclarationReader {
     }
 
     /**
-     * @param declarations null when the shovel has none at this end
-     * @param errors receives what is wrong
+     * @param declarations null if the shovel has no declarations for this side
+     * @param errors collects the validation errors
      */
     static Declarations read(@Nullable Object declarations, boolean isSource, List<String> errors) {
         String key = isSource ? "src-declarations" : "dest-declarations";
@@ -62,7 +62,7 @@ final class DeclarationReader {
                 throw new IllegalArgumentException(
                         "the method must be queue.declare, exchange.declare, queue.bind or exchange.bind");
         };
-        fields.values().removeIf(Boolean.FALSE::equals); // such as passive: it asks for nothing
+        fields.values().removeIf(Boolean.FALSE::equals); // flags that are off, such as passive, have no effect
         if (!fields.isEmpty()) {
             throw new IllegalArgumentException("a shovel cannot declare with " + fields.keySet());
         }
@@ -75,7 +75,7 @@ final class DeclarationReader {
             if (!isSource) {
                 throw new IllegalArgumentException("a queue at the destination needs a name");
             }
-            fields.remove("exclusive"); // it is in any case
+            fields.remove("exclusive"); // an unnamed queue is always exclusive
         }
         return new Declarations.QueueStep(
                 new SourceSpec.Queue(name, readFlag("durable"), readFlag("auto_delete"), readArguments()));

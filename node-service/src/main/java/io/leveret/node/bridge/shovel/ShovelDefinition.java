@@ -18,12 +18,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one shovel does, from its runtime parameter or from the configuration of a node.
+ * The definition of one shovel, from its runtime parameter or from a node's configuration.
  *
- * @param creator whose permissions count at the ends in this cluster; null for the operator, who may do everything
- * @param isPaused an operator has paused it
- * @param definitionsApi where the definitions of the source's cluster are to be had; null: they do not follow
- * @param file the file of this node that defines a static shovel; null for a dynamic one, which is a parameter
+ * @param creator the user whose permissions apply in this cluster; null for the operator, who is unrestricted
+ * @param isPaused whether an operator has paused the shovel
+ * @param definitionsApi the API from which the source cluster's definitions are imported; null to import none
+ * @param file the local file that defines a static shovel; null for a dynamic shovel, which is a parameter
  */
 public record ShovelDefinition(
         VhostName vhost,
@@ -57,7 +57,7 @@ public record ShovelDefinition(
                 targetDeclarations.prepend(extraAtTarget));
     }
 
-    /** The word of the API: {@code static} or {@code dynamic}. */
+    /** Returns the type as named in the API: {@code static} or {@code dynamic}. */
     String type() {
         return file == null ? "dynamic" : "static";
     }
@@ -67,13 +67,13 @@ public record ShovelDefinition(
         return file != null;
     }
 
-    /** The queue at the source; null when there is an exchange. */
+    /** Returns the source queue, or null if the source is an exchange. */
     @Nullable
     String sourceQueue() {
         return source.spec() instanceof SourceSpec.Queue queue ? queue.name() : null;
     }
 
-    /** The exchange at the source; null when there is a queue. */
+    /** Returns the source exchange, or null if the source is a queue. */
     SourceSpec.@Nullable Exchange sourceExchange() {
         return source.spec() instanceof SourceSpec.Exchange exchange ? exchange : null;
     }
@@ -103,7 +103,7 @@ public record ShovelDefinition(
         return creator;
     }
 
-    /** A link to an active cluster imports users and permissions from there. */
+    /** Importing definitions requires an administrator, because they include users and permissions. */
     @Override
     public void checkCreatorPermissions(BridgePermissions permissions) {
         if (definitionsApi != null) {
@@ -121,7 +121,7 @@ public record ShovelDefinition(
                 target, publishOptions, publishOptions.addsForwardHeaders() ? forwardHeaderEntry(endpoints) : null);
     }
 
-    /** What the header {@code x-shovelled} tells of this shovel. */
+    /** Returns this shovel's entry for the {@code x-shovelled} header. */
     private Map<String, Object> forwardHeaderEntry(BridgeEndpoints endpoints) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("shovelled-by", endpoints.clusterName());

@@ -18,8 +18,9 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the file of static shovels: a JSON object with a definition for each name. A definition has the keys of the
- * parameter {@code parseShovel}, and may name the vhost in which the shovel is listed, and what to declare at its ends.
+ * Reads the file of static shovels: a JSON object that maps names to definitions. A definition has the keys of the
+ * {@code parseShovel} parameter. It may also specify the vhost in which the shovel is listed, and declarations for its
+ * source and target.
  */
 public final class ShovelFile {
     private static final String VHOST = "vhost";
@@ -33,14 +34,14 @@ public final class ShovelFile {
 
     private ShovelFile() {}
 
-    /** The file cannot be used. The message names the file, the shovel and what is wrong with it. */
+    /** Thrown when the file is unreadable or invalid. The message names the file, the shovel and the error. */
     public static final class InvalidFileException extends Exception {
         InvalidFileException(String file, String reason) {
             super(file + ": " + reason);
         }
     }
 
-    /** The shovels of a file, in its order. Blocks while it reads. */
+    /** Reads the shovels from a file, in file order. Blocking. */
     public static List<ShovelDefinition> read(Path file) throws InvalidFileException {
         try {
             return read(file.toString(), Files.readString(file));
@@ -49,7 +50,7 @@ public final class ShovelFile {
         }
     }
 
-    /** The shovels of a text. @param file where the text is from, for people */
+    /** Parses the shovels in a JSON string. {@code file} names its origin in messages. */
     public static List<ShovelDefinition> read(String file, String json) throws InvalidFileException {
         List<ShovelDefinition> shovels = new ArrayList<>();
         for (Map.Entry<?, ?> entry : parseObject(file, json).entrySet()) {
@@ -64,7 +65,7 @@ public final class ShovelFile {
                 return object;
             }
         } catch (JacksonException e) {
-            // The message of the exception may have a part of the file, with a password.
+            // The exception's message may quote part of the file, including a password.
             throw new InvalidFileException(
                     file, "line " + e.getLocation().getLineNr() + " is not valid JSON, or has a duplicate key");
         }

@@ -14,7 +14,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The shovels that parameters of the component {@code shovel} ask for. */
+/** Plans the dynamic shovels, which are defined by parameters of the component {@code shovel}. */
 public final class ShovelPlanner implements Planner {
     private static final String TASK_PREFIX = "shovel ";
     private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -27,7 +27,7 @@ public final class ShovelPlanner implements Planner {
         this.timers = timers;
     }
 
-    /** The task of a shovel in the metadata. */
+    /** Returns the name of a shovel's task in the metadata. */
     public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }
@@ -55,7 +55,7 @@ public final class ShovelPlanner implements Planner {
         });
     }
 
-    /** Why the shovel of a stored parameter cannot be planned; null when it can. */
+    /** Returns the reason why the shovel of a stored parameter cannot be planned, or null if it can. */
     public static @Nullable String planningFailure(ParameterDefinition parameter) {
         Plans plans = new Plans();
         plan(parameter, plans);
@@ -67,7 +67,7 @@ public final class ShovelPlanner implements Planner {
         return false;
     }
 
-    /** Deletes a shovel that was to move a limited number of messages. */
+    /** Deletes a shovel that has reached its message limit. */
     @Override
     public void onCompleted(BridgePlan plan) {
         if (plan instanceof ShovelDefinition shovel) {

@@ -4,12 +4,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a shovel changes messages.
+ * The changes that a shovel applies to the messages it publishes.
  *
- * @param routingKey null: that of the message
- * @param properties replace properties of the message, by their names in the API, such as {@code delivery_mode}
- * @param addsForwardHeaders whether the header {@code x-shovelled} tells of the shovel
- * @param addsTimestampHeader whether a header has the time
+ * @param routingKey null to keep the message's routing key
+ * @param properties overrides for message properties, keyed by their API names, such as {@code delivery_mode}
+ * @param addsForwardHeaders whether to add the shovel to the {@code x-shovelled} header
+ * @param addsTimestampHeader whether to add a timestamp header
  */
 record ShovelPublishOptions(
         @Nullable String routingKey,

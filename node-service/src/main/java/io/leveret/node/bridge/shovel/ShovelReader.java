@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the value of a {@code shovel} parameter, and collects everything that is wrong with it. Used once. */
+/** Parses the value of a {@code shovel} parameter, and collects all validation errors. An instance is used once. */
 public final class ShovelReader {
-    /** The component of the parameters. */
+    /** The parameter component of shovels. */
     public static final String COMPONENT = "shovel";
 
-    /** The key of a shovel that an operator has paused. RabbitMQ has no such key. */
+    /** The key that marks a shovel as paused by an operator. RabbitMQ has no such key. */
     public static final String PAUSED = "paused";
 
     private static final int DEFAULT_PREFETCH = 1000;
@@ -35,7 +35,7 @@ public final class ShovelReader {
     private static final String AMQP_091 = "amqp091";
     private static final String DEFINITIONS_URI_KEY = "src-definitions-uri";
 
-    /** Older names of some keys. */
+    /** Maps legacy key names to their current names. */
     private static final Map<String, String> LEGACY_KEYS = Map.of(
             "prefetch-count", "src-prefetch-count",
             "delete-after", "src-delete-after",
@@ -77,14 +77,14 @@ public final class ShovelReader {
         this.parameter = parameter;
     }
 
-    /** What is wrong with the value, one sentence each; empty when the shovel can run. */
+    /** Validates the parameter. Returns one message per error, or an empty list if it is valid. */
     public static List<String> validate(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         reader.read();
         return List.copyOf(reader.errors);
     }
 
-    /** @return null when the value is not valid: it came from metadata of another version */
+    /** Parses the parameter. Returns null if it is invalid, which can happen if another version has stored it. */
     public static @Nullable ShovelDefinition read(ParameterDefinition parameter) {
         ShovelReader reader = new ShovelReader(parameter);
         ShovelDefinition shovel = reader.read();
@@ -299,7 +299,7 @@ public final class ShovelReader {
         if (rawValue instanceof Map<?, ?> map) {
             return (Map<String, Object>) map;
         }
-        // Some languages write an empty object as an empty list.
+        // An empty list is accepted, because some languages serialize an empty object that way.
         if (!(rawValue instanceof List<?> list) || !list.isEmpty()) {
             errors.add(key + " must be an object, actually was " + rawValue);
         }

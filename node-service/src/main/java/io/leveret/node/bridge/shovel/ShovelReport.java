@@ -9,7 +9,7 @@ import io.leveret.node.bridge.plan.SourceSpec;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What this node knows of a shovel that it runs. */
+/** Builds the API view of a shovel from its definition and progress. */
 public final class ShovelReport {
     private static final String AMQP = "amqp091";
 
@@ -21,7 +21,7 @@ public final class ShovelReport {
         this.progress = progress;
     }
 
-    /** The record for the API. @param node this node @param nowMillis since 1970 */
+    /** Returns the view of a shovel that runs on the given local node. {@code nowMillis} is in epoch milliseconds. */
     public ShovelView view(String node, long nowMillis) {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
         BrokerAddress source = progress.source();
@@ -58,7 +58,7 @@ public final class ShovelReport {
         return definition.file() == null ? null : definition.file() + " on " + node;
     }
 
-    /** A static shovel that this node does not run. @param node this node */
+    /** Returns the view of a static shovel that is defined on the given local node, but does not run on it. */
     public static ShovelView idleView(ShovelDefinition definition, String node) {
         return idleView(
                 definition.vhost(),
@@ -68,12 +68,12 @@ public final class ShovelReport {
                 null);
     }
 
-    /** A dynamic shovel that no node runs. @param isPaused an operator has paused it */
+    /** Returns the view of a dynamic shovel that does not run on any node. */
     public static ShovelView idleView(ParameterDefinition parameter, boolean isPaused) {
         return idleView(parameter.vhost(), parameter.name(), isPaused, null, ShovelPlanner.planningFailure(parameter));
     }
 
-    /** A dynamic shovel of a passive vhost. */
+    /** Returns the view of a dynamic shovel in a passive vhost. */
     public static ShovelView passiveView(ParameterDefinition parameter) {
         return idleView(parameter.vhost(), parameter.name(), true, null, "it starts when this vhost is active");
     }

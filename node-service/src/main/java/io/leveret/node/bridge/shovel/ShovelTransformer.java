@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Changes a message as its shovel says: exchange, routing key, properties, and headers that name the shovel. Pure. */
+/** Applies a shovel's exchange, routing key, properties and forwarding headers to a message. Deterministic. */
 final class ShovelTransformer implements MessageTransformer {
     private static final String SHOVELLED_HEADER = "x-shovelled";
     private static final String TIMESTAMP_HEADER = "x-shovelled-timestamp";
@@ -26,7 +26,7 @@ final class ShovelTransformer implements MessageTransformer {
     private final ShovelPublishOptions publishOptions;
     private final @Nullable Map<String, Object> headerEntry;
 
-    /** @param headerEntry tells of the shovel in the header {@code x-shovelled}; null: nothing does */
+    /** @param headerEntry the shovel's entry for the {@code x-shovelled} header; null to add none */
     ShovelTransformer(
             TargetSettings target, ShovelPublishOptions publishOptions, @Nullable Map<String, Object> headerEntry) {
         this.target = target;
@@ -52,7 +52,7 @@ final class ShovelTransformer implements MessageTransformer {
         if (headerEntry != null) {
             Map<String, Object> newEntry = new LinkedHashMap<>(headerEntry);
             if (delivery.isRedelivered()) {
-                // AMQP has no other way to tell it to the target.
+                // AMQP has no other way to pass the redelivered flag on to the target.
                 newEntry.put("redelivered", true);
             }
             List<Object> shovels = new ArrayList<>(List.of(newEntry));
@@ -67,7 +67,7 @@ final class ShovelTransformer implements MessageTransformer {
         return new Message(exchange, routingKey, header, message.body(), isPersistent);
     }
 
-    /** What is wrong with a property of {@code dest-publish-properties}; null when it can be set. */
+    /** Validates a property of {@code dest-publish-properties}. Returns the error, or null if it is valid. */
     static @Nullable String validateProperty(String name, @Nullable Object value) {
         Property property = findProperty(name);
         if (property == null || property == Property.HEADERS) {

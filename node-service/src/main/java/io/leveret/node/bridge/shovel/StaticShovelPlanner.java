@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The shovels from the configuration of this node. Other nodes may have others. */
+/** Plans the static shovels in this node's configuration, which may differ from those of other nodes. */
 public final class StaticShovelPlanner implements Planner {
     private static final String TASK_PREFIX = "static-shovel ";
 
@@ -24,7 +24,7 @@ public final class StaticShovelPlanner implements Planner {
         }
     }
 
-    /** The task of a static shovel in the metadata. */
+    /** Returns the name of a static shovel's task in the metadata. */
     public static String taskName(VhostName vhost, String name) {
         return TASK_PREFIX + vhost + '\0' + name;
     }

@@ -1,4 +1,4 @@
-/** Shovels: bridges that users define by parameters. Start with {@link io.leveret.node.bridge.shovel.ShovelPlanner}. */
+/** Shovels: user-defined bridges. Start with {@link io.leveret.node.bridge.shovel.ShovelPlanner}. */
 @NullMarked
 package io.leveret.node.bridge.shovel;
 

@@ -4,11 +4,11 @@ import io.leveret.model.VhostName;
 import java.util.Locale;
 
 /**
- * One check of access, as RabbitMQ puts it to a backend. Parts that its kind does not have are empty.
+ * An access check, as RabbitMQ passes it to a backend. Components that do not apply to its kind are empty.
  *
- * @param name of the queue or exchange; the default exchange is {@code amq.default}
- * @param permission says nothing for a vhost
- * @param peerHost the client's IP address, for a vhost
+ * @param name the name of the queue or exchange; the default exchange is {@code amq.default}
+ * @param permission ignored for a vhost check
+ * @param peerHost the client's IP address, for a vhost check
  */
 public record AccessCheck(
         Kind kind, VhostName vhost, String name, Permission permission, String routingKey, String peerHost) {
@@ -20,10 +20,10 @@ public record AccessCheck(
         VHOST,
         QUEUE,
         EXCHANGE,
-        /** A routing or binding key of a topic exchange, after the exchange itself was allowed. */
+        /** A routing or binding key of a topic exchange, checked after access to the exchange itself. */
         TOPIC;
 
-        /** As RabbitMQ writes it. */
+        /** Returns the name as RabbitMQ spells it. */
         public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -42,7 +42,7 @@ public record AccessCheck(
         return new AccessCheck(Kind.TOPIC, vhost, exchange, permission, routingKey, "");
     }
 
-    /** What is asked for, as a refusal names it. */
+    /** Describes the checked resource, for the message of a refusal. */
     String describe() {
         String vhostDescription = "vhost '" + vhost + "'";
         return switch (kind) {

@@ -12,10 +12,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a backend has answered for one connection or request. A grant that is in use is asked for again in the background, so
- * a publisher does not wait, and goes on through an outage. One that was idle is forgotten. A refusal counts once. Any thread.
+ * Caches a backend's access decisions for one connection or request. A grant that is in use is refreshed in the
+ * background, so a publisher does not wait, and continues during an outage. An idle grant expires, and a refusal is
+ * used only once. Thread-safe.
  *
- * <p>Bound: {@link #MAX_GRANTS} grants, and one open question for each channel.
+ * <p>Bound: {@link #MAX_GRANTS} grants, and one pending check per channel.
  */
 final class AccessDecisionCache {
     private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -46,7 +47,10 @@ final class AccessDecisionCache {
         this.clock = clock;
     }
 
-    /** Throws {@link AuthorizationPendingException} or {@link BackendUnavailableException} if there is no answer. */
+    /**
+     * Returns the decision. Throws {@link AuthorizationPendingException} while it is pending, and
+     * {@link BackendUnavailableException} if the backend has failed.
+     */
     synchronized boolean allows(AccessCheck check) {
         long now = clock.nanoTime();
         Decision decision = getOrRequest(check, now);
@@ -64,14 +68,14 @@ final class AccessDecisionCache {
         return decision.isAllowed;
     }
 
-    /** Sends a question whose answer will be needed soon. */
+    /** Starts a check whose result will be needed soon. */
     synchronized void prefetch(AccessCheck check) {
         getOrRequest(check, clock.nanoTime());
     }
 
     private Decision getOrRequest(AccessCheck check, long now) {
         Decision decision = decisions.get(check);
-        // A refusal waits for a caller that checks seldom, such as a slow move.
+        // Refusals are retained longer, for callers that check infrequently, such as a slow move.
         if (decision == null
                 || (decision.isIdle(now)
                         && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_RETENTION_NANOS))) {
@@ -111,7 +115,7 @@ final class AccessDecisionCache {
             decision.outage =
                     thrown != null && Causes.unwrap(thrown) instanceof BackendUnavailableException e ? e : null;
             if (now - startNanos > REFRESH_AFTER_NANOS / 2) {
-                // The command that waits still needs its earlier answers. Otherwise it would ask in a circle.
+                // Keep the waiting command's earlier decisions from expiring, or it would repeat its checks forever.
                 decisions.values().stream()
                         .filter(each -> !each.isIdle(startNanos))
                         .forEach(each -> each.usedAtNanos = now);

@@ -5,12 +5,12 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import org.jspecify.annotations.Nullable;
 
-/** A user lacks a permission. {@code getMessage()} is the sentence after the name of AMQP's reply code 403. */
+/** Thrown when a user lacks a permission. The message is the reply text that follows {@code ACCESS_REFUSED} (403). */
 public final class AccessRefusedException extends RuntimeException {
     private final boolean isPassive;
     private final @Nullable BackendUnavailableException outage;
 
-    /** @param reason null if the missing permission is all that there is to say */
+    /** @param reason additional detail; null if there is none */
     AccessRefusedException(
             String resource, UserName user, @Nullable String reason, @Nullable BackendUnavailableException outage) {
         super(
@@ -28,12 +28,12 @@ public final class AccessRefusedException extends RuntimeException {
         this.outage = null;
     }
 
-    /** Not null if the permission is unknown, because the user's backend did not answer. */
+    /** Returns the backend outage that prevented the check, or null if the permission was actually denied. */
     public @Nullable BackendUnavailableException outage() {
         return outage;
     }
 
-    /** Whether every user is refused, because the vhost is passive. */
+    /** Returns whether access is refused to all users because the vhost is passive. */
     public boolean isPassive() {
         return isPassive;
     }

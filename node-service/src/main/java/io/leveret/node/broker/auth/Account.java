@@ -4,10 +4,10 @@ import io.leveret.model.UserName;
 import java.util.List;
 
 /**
- * A user as a backend has accepted it. It is plain data, so that it can travel to another node in a ticket.
+ * A user that a backend has accepted. It is plain data, so that it can be sent to another node in a ticket.
  *
- * @param expiresAtMillis since the epoch, or {@link #NEVER}
- * @param state whatever else the backend needs for {@link AuthBackend#authorizerFor}. It may be secret, and is never printed.
+ * @param expiresAtMillis the expiry in epoch milliseconds, or {@link #NEVER}
+ * @param state backend-specific data for {@link AuthBackend#authorizerFor}. It may be secret, and is never printed.
  */
 public record Account(UserName name, List<String> tags, long expiresAtMillis, List<String> state) {
     public static final long NEVER = Long.MAX_VALUE;

@@ -6,12 +6,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A source of users and their rights, as {@code auth_backends} names them. Any thread, and no method blocks.
+ * A source of users and their permissions, as listed in {@code auth_backends}. Thread-safe and non-blocking.
  *
- * <p>A stage fails with {@link BackendUnavailableException} when the backend cannot tell, which is never a refusal.
- * {@link ResilientAuthBackend} adds the overall timeout, the sharing of equal requests, the cache and the health state.
+ * <p>A stage fails with {@link BackendUnavailableException} if the backend cannot decide, which is distinct from a
+ * refusal. {@link ResilientAuthBackend} adds the overall timeout, request coalescing, caching and health tracking.
  *
- * <p>{@code notes} takes sentences for {@code explain_login}. Neither they nor a reason may contain a password or token.
+ * <p>{@code notes} collects diagnostic messages for {@code explain_login}. Neither notes nor reasons may contain a
+ * password or token.
  */
 public interface AuthBackend extends AutoCloseable {
     String INTERNAL = "internal";
@@ -19,32 +20,32 @@ public interface AuthBackend extends AutoCloseable {
     String HTTP = "http";
     String OAUTH2 = "oauth2";
 
-    /** One of the constants. */
+    /** Returns the backend's name, which is one of the constants in this interface. */
     String name();
 
-    /** @param password null if the client's certificate has proven the name */
+    /** @param password null if the client was authenticated by its certificate */
     CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes);
 
-    /** The account of a user whom another backend has authenticated with this password. */
+    /** Returns the account of a user whom another backend has authenticated with this password. */
     default CompletionStage<LoginResult> authorize(String user, byte @Nullable [] password, Consumer<String> notes) {
         return authenticate(user, password, notes);
     }
 
-    /** What an account may do. This backend has made the account, perhaps on another node. */
+    /** Returns the authorizer for an account that this backend has created, possibly on another node. */
     Authorizer authorizerFor(Account account);
 
-    /** Fails if the backend's server is not usable now. It needs no user. */
+    /** Checks the health of the backend's server without a user, and fails if it is currently unusable. */
     CompletionStage<Void> probe();
 
-    /** The longest that a stage takes, over all servers. */
+    /** Returns the maximum time that a request may take, across all servers. */
     Duration timeout();
 
-    /** Whether logins need no server as a rule, so they are tried during an outage and never cached. */
+    /** Returns whether logins usually need no server, so that they are attempted during an outage and never cached. */
     default boolean worksOffline() {
         return false;
     }
 
-    /** Whether answers depend on {@link AccessCheck#peerHost}. Otherwise clients at different addresses share them. */
+    /** Returns whether decisions depend on {@link AccessCheck#peerHost}. If not, all addresses share them. */
     default boolean usesPeerHost() {
         return false;
     }

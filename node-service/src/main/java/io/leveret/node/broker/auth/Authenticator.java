@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The backends of this node: checks logins, and gives them their rights. The clients of all protocols share one {@link
- * LoginThrottle}. Any thread, and nothing blocks.
+ * Authenticates logins against this node's backends, and provides their permissions. The clients of all protocols share
+ * one {@link LoginThrottle}. Thread-safe and non-blocking.
  */
 public final class Authenticator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
@@ -38,7 +38,8 @@ public final class Authenticator implements AutoCloseable {
     private final LoginThrottle throttle = new LoginThrottle();
 
     /**
-     * @param hashingExecutor checks the passwords of internal users; its owner bounds its queue
+     * @param hashingExecutor the executor that verifies the passwords of internal users; the caller must bound its
+     *     queue
      * @param timer runs the timeouts and probes of external backends
      */
     public Authenticator(
@@ -57,12 +58,12 @@ public final class Authenticator implements AutoCloseable {
         externalBackends.values().forEach(ResilientAuthBackend::startProbing);
     }
 
-    /** The login attempts of this node, for listings. Each protocol server counts its own. */
+    /** Returns this node's login statistics, for listings. Each protocol server records its own attempts. */
     public LoginAttempts attempts() {
         return attempts;
     }
 
-    /** By how much answers to failed logins are delayed. */
+    /** Returns the throttle that delays the responses to failed logins. */
     public LoginThrottle throttle() {
         return throttle;
     }
@@ -79,17 +80,18 @@ public final class Authenticator implements AutoCloseable {
         return settings.expiryGrace();
     }
 
-    /** Tries the whole chain. @param password null for a user whom a client certificate has authenticated */
+    /** Tries all entries of the chain. {@code password} is null if the client was authenticated by its certificate. */
     public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress clientAddress) {
         return logIn(new Attempt(user, password, clientAddress), link -> true);
     }
 
     /**
-     * The login, or null when all backends refuse it. The stage completes on any thread. It fails with {@link
-     * BackendUnavailableException} when a backend that might have accepted it is down, and with {@link
-     * LoginsOverloadedException} when too many passwords wait or {@link LoginThrottle#tryAcquireCheck} refuses.
+     * Authenticates a user. The stage completes on an arbitrary thread, with null if all backends refuse the login. It
+     * fails with {@link BackendUnavailableException} if a backend that might have accepted it is down, and with
+     * {@link LoginsOverloadedException} if too many password checks are queued or {@link LoginThrottle#tryAcquireCheck}
+     * refuses.
      *
-     * @param linkFilter chooses the entries of the chain
+     * @param linkFilter selects the entries of the chain to try
      */
     public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> linkFilter) {
         if (attempt.password() != null
@@ -107,7 +109,7 @@ public final class Authenticator implements AutoCloseable {
         boolean isWrongInternalPassword =
                 verdict.steps().stream().anyMatch(step -> step.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
-            // A token or a namesake must not exempt the name of an internal user from the throttle.
+            // A token, or an external user of the same name, must not exempt an internal user's name from the throttle.
             if (!isInternalName(attempt.user())
                     || (login.hasInternalPermissions() && !login.link().usesTokens())) {
                 throttle.recordSuccess(attempt.user(), attempt.clientAddress());
@@ -119,7 +121,7 @@ public final class Authenticator implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
-        // An outage must not let somebody guess the passwords of internal users freely.
+        // An outage must not allow unthrottled guessing of internal users' passwords.
         if (outage == null || isWrongInternalPassword) {
             throttle.recordFailure(attempt.user(), attempt.clientAddress(), clock.nanoTime());
         }
@@ -144,18 +146,18 @@ public final class Authenticator implements AutoCloseable {
         return joined.substring(0, Math.min(joined.length(), MAX_LOGGED_CHARS)).replaceAll("\\p{Cntrl}", " ");
     }
 
-    /** Counts an attempt that named no user, or could not be read. */
+    /** Records a failed attempt that had no user name, or could not be parsed. */
     public void recordAnonymousFailure(String protocol, InetAddress clientAddress) {
         attempts.recordAttempt(protocol, clientAddress, "", false);
         throttle.recordFailure("", clientAddress, clock.nanoTime());
     }
 
-    /** Tries a login for the operator: with notes, past the cache, and without counting it. */
+    /** Tries a login for diagnosis: it collects notes, bypasses the cache, and is not counted. */
     public CompletionStage<Verdict> explain(Attempt attempt) {
         return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), true).tryLinks(chain());
     }
 
-    /** One answer for a login, with notes and past the cache. */
+    /** Runs one access check for diagnosis: it collects notes, and bypasses the cache. */
     public CompletionStage<Boolean> explain(Login login, AccessCheck accessCheck, Consumer<String> notes) {
         Authorizer authorizer = authorizerFor(login);
         Boolean decision = authorizer.checkLocally(accessCheck);
@@ -164,12 +166,12 @@ public final class Authenticator implements AutoCloseable {
                 : CompletableFuture.completedFuture(decision);
     }
 
-    /** @throws BackendUnavailableException if the login is from another node, and this one lacks its backend */
+    /** @throws BackendUnavailableException if the login's backend is only configured on other nodes */
     public Authorizer authorizerFor(Login login) {
         return backend(login.link().authz()).authorizerFor(login.account());
     }
 
-    /** The rights for one connection or request. Throws as {@link #authorizerFor} does. */
+    /** Returns the permission checker for one connection or request. Throws like {@link #authorizerFor}. */
     public PermissionChecker checkerFor(Login login) {
         Authorizer authorizer = authorizerFor(login);
         ResilientAuthBackend backend = externalBackends.get(login.link().authz());

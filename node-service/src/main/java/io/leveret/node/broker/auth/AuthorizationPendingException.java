@@ -3,8 +3,8 @@ package io.leveret.node.broker.auth;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A check of {@link PermissionChecker} needs an answer from an external backend. The caller waits for it, and then repeats the same
- * check. So a command checks before it changes anything.
+ * Thrown when a check in {@link PermissionChecker} has to wait for an external backend. The caller waits for the
+ * response, and then repeats the check. A command must therefore run its checks before it changes anything.
  */
 public final class AuthorizationPendingException extends RuntimeException {
     private final transient CompletionStage<Void> completion;
@@ -14,7 +14,7 @@ public final class AuthorizationPendingException extends RuntimeException {
         this.completion = completion;
     }
 
-    /** Completes on any thread. It never fails: the repeated check reports an outage. */
+    /** Completes on any thread when the check can be repeated. Never fails: the check reports any outage. */
     public CompletionStage<Void> completion() {
         return completion;
     }

@@ -3,13 +3,13 @@ package io.leveret.node.broker.auth;
 /**
  * One entry of {@code auth_backends}.
  *
- * @param authn the name of the backend that checks the password
- * @param authz that of the one that gives the rights
+ * @param authn the name of the backend that verifies the password
+ * @param authz the name of the backend that grants the permissions
  */
 public record ChainLink(String authn, String authz) {
     public static final ChainLink INTERNAL = new ChainLink(AuthBackend.INTERNAL, AuthBackend.INTERNAL);
 
-    /** Reads what {@link #toString} writes. */
+    /** Parses the format of {@link #toString}. */
     public static ChainLink parse(String text) {
         int plusIndex = text.indexOf('+');
         return plusIndex < 0
@@ -17,7 +17,7 @@ public record ChainLink(String authn, String authz) {
                 : new ChainLink(text.substring(0, plusIndex), text.substring(plusIndex + 1));
     }
 
-    /** Whether the secret of a login is a token, which names its user and can be renewed. */
+    /** Returns whether the login secret is a token, which identifies its user and can be renewed. */
     public boolean usesTokens() {
         return authn.equals(AuthBackend.OAUTH2);
     }

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who checks logins, and in which order.
+ * The authentication backends, and the order in which they are tried.
  *
- * @param backends the external ones, by name
- * @param cached the names of those whose answers are kept for {@code cacheTime}
+ * @param backends the external backends, by name
+ * @param cached the names of the backends whose responses are cached for {@code cacheTime}
  * @param expiryGrace how long a connection stays open after its token has expired
- * @param loopbackUsers names of users who may only come from this machine
+ * @param loopbackUsers the users who may only connect from the local machine
  */
 public record ChainSettings(
         List<ChainLink> chain,

@@ -14,7 +14,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The users in the cluster's definitions. Hashing runs on an executor of its own, never on an event loop. Any thread. */
+/**
+ * Authenticates the users in the cluster's definitions. Passwords are hashed on a dedicated executor, never on an event
+ * loop. Thread-safe.
+ */
 final class InternalBackend implements AuthBackend {
     static final LoginResult WRONG_PASSWORD = new LoginResult.Refused("wrong password");
     private static final LoginResult UNKNOWN_USER = new LoginResult.Refused("no such user");
@@ -38,7 +41,7 @@ final class InternalBackend implements AuthBackend {
         return INTERNAL;
     }
 
-    /** Fails with {@link LoginsOverloadedException} when too many passwords wait for hashing. */
+    /** Fails with {@link LoginsOverloadedException} if too many passwords are queued for hashing. */
     @Override
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
         try {
@@ -58,8 +61,8 @@ final class InternalBackend implements AuthBackend {
     }
 
     /**
-     * Checks again after this node has caught up, because the user or the password may be new. Hashes only if the
-     * record has changed.
+     * Checks again once this node's metadata has caught up, because the user or password may be new. Only hashes again
+     * if the user's record has changed.
      */
     private CompletionStage<LoginResult> recheckWhenCurrent(
             String user, byte @Nullable [] password, @Nullable UserDefinition previous, LoginResult refusal) {

@@ -3,14 +3,14 @@ package io.leveret.node.broker.auth;
 import io.leveret.model.UserName;
 
 /**
- * An authenticated user. The name alone does not say who that is, because two backends may know the same one.
+ * An authenticated user. The name alone is not an identity, because two backends may have users of the same name.
  *
- * @param account from the backend that gives the rights, with the tags of both. The tags of an internal user are not in it,
- *     since they are looked up for each check.
+ * @param account the account from the authorizing backend, with the tags from both backends. An internal user's tags
+ *     are not included, since they are looked up for each check.
  * @param peerHost the client's IP address; empty for an internal user
  */
 public record Login(ChainLink link, Account account, String peerHost) {
-    /** An internal user. */
+    /** Creates the login of an internal user. */
     public Login(UserName user) {
         this(ChainLink.INTERNAL, InternalBackend.account(user), "");
     }
@@ -23,7 +23,7 @@ public record Login(ChainLink link, Account account, String peerHost) {
         return link.equals(ChainLink.INTERNAL);
     }
 
-    /** Whether its permissions are those of the internal user with this name. */
+    /** Returns whether the permissions are those of the internal user with this name. */
     public boolean hasInternalPermissions() {
         return link.authz().equals(AuthBackend.INTERNAL);
     }

@@ -7,17 +7,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the login attempts on this node and how many failed, by protocol and by user and address. Any thread; the lock
- * is held for a look into a map. Only the most recent sources are remembered.
+ * Counts successful and failed logins on this node, by protocol and by user and address. Thread-safe; the lock is only
+ * held for a map lookup. Only the most recent sources are retained.
  */
 public final class LoginAttempts {
-    /** The names of protocols in listings. */
+    /** The protocol names used in listings. */
     public static final String AMQP = "amqp091";
 
     public static final String HTTP = "http";
-    /** The number of remembered sources. A new one replaces the one that was seen last the longest time ago. */
+    /** Maximum number of tracked sources. The least recently used one is evicted. */
     static final int MAX_SOURCES = 1_000;
-    /** The length to which user names are cut, because clients may send names of any length. */
+    /** User names are truncated to this length, because clients may send names of any length. */
     private static final int MAX_NAME_LENGTH = 255;
 
     private final Map<String, Counts> byProtocol = new LinkedHashMap<>();
@@ -54,7 +54,7 @@ public final class LoginAttempts {
      */
     public record Row(@Nullable String address, @Nullable String user, String protocol, long succeeded, long failed) {}
 
-    /** @param user empty when the attempt named none */
+    /** @param user empty if the attempt had no user name */
     public synchronized void recordAttempt(String protocol, InetAddress clientAddress, String user, boolean isSuccess) {
         String name = user.length() > MAX_NAME_LENGTH ? user.substring(0, MAX_NAME_LENGTH) : user;
         byProtocol.computeIfAbsent(protocol, key -> new Counts()).add(isSuccess);
@@ -64,19 +64,19 @@ public final class LoginAttempts {
         }
     }
 
-    /** Whether further attempts are counted by user and address, too. They are at first. */
+    /** Enables or disables counting by user and address, which is enabled by default. */
     public synchronized void setTrackSources(boolean isEnabled) {
         tracksSources = isEnabled;
     }
 
-    /** A row for each protocol that was used. */
+    /** Returns a row for each protocol that has been used. */
     public synchronized List<Row> protocols() {
         return byProtocol.entrySet().stream()
                 .map(entry -> new Row(null, null, entry.getKey(), entry.getValue().succeeded, entry.getValue().failed))
                 .toList();
     }
 
-    /** A row for each source that is remembered. */
+    /** Returns a row for each tracked source. */
     public synchronized List<Row> sources() {
         return bySource.entrySet().stream()
                 .map(entry -> new Row(
@@ -88,7 +88,6 @@ public final class LoginAttempts {
                 .toList();
     }
 
-    /** Resets all counts. */
     public synchronized void reset() {
         byProtocol.clear();
         bySource.clear();

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One login on its way through {@code auth_backends}. A refusal and an outage both pass it on, and the first entry that
- * accepts it decides all rights. One step runs at a time, on any thread.
+ * Runs one login through the entries of {@code auth_backends}. After a refusal or an outage the next entry is tried,
+ * and the first that accepts the login determines all its permissions. Steps run one at a time, on arbitrary threads.
  */
 public final class LoginChain {
     private static final LoginResult LOOPBACK_ONLY_REFUSAL =
@@ -31,7 +31,7 @@ public final class LoginChain {
     private final boolean collectsNotes;
     private final List<Step> steps = new ArrayList<>();
 
-    /** @param password null if the client's certificate has proven the name */
+    /** @param password null if the client was authenticated by its certificate */
     public record Attempt(String user, byte @Nullable [] password, InetAddress clientAddress) {
         @Override
         public String toString() {
@@ -39,7 +39,7 @@ public final class LoginChain {
         }
     }
 
-    /** @param result a refusal with the reason of the outage, if there is one */
+    /** @param result the backend's result; after an outage, a refusal with the outage's reason */
     public record Step(
             String backend,
             boolean isAuthentication,
@@ -47,10 +47,10 @@ public final class LoginChain {
             @Nullable BackendUnavailableException outage,
             List<String> notes) {}
 
-    /** @param login null if no entry has accepted it */
+    /** @param login null if no entry has accepted the login */
     public record Verdict(@Nullable Login login, List<Step> steps) {}
 
-    /** @param collectsNotes then no backend answers from its cache */
+    /** @param collectsNotes whether to collect diagnostic notes, which bypasses the backends' caches */
     LoginChain(
             Attempt attempt,
             Function<String, AuthBackend> backends,
@@ -92,7 +92,7 @@ public final class LoginChain {
 
     private CompletionStage<LoginResult> authenticate(ChainLink link, Consumer<String> notes) {
         String backend = link.authn();
-        // A token names its user itself. Other names are refused first, so that nobody can try their passwords.
+        // A token carries its own user name. Other names are checked first, so that their passwords cannot be guessed.
         if (!link.usesTokens()) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));
@@ -109,7 +109,10 @@ public final class LoginChain {
                         : result);
     }
 
-    /** A directory takes other spellings of a name, too. */
+    /**
+     * Returns whether a loopback-only user is connecting remotely. For LDAP, which accepts other spellings of a name,
+     * the comparison is normalized.
+     */
     private boolean violatesLoopbackRule(String backend, String user) {
         return !attempt.clientAddress().isLoopbackAddress()
                 && (loopbackUsers.contains(user)

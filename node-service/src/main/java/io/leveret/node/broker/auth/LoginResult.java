@@ -1,9 +1,9 @@
 package io.leveret.node.broker.auth;
 
-/** The answer of one backend to a login. */
+/** The result of a login at one backend. */
 public sealed interface LoginResult {
     record Accepted(Account account) implements LoginResult {}
 
-    /** @param reason for the log and {@code explain_login}, such as "the token expired at …". Clients do not see it. */
+    /** @param reason for the log and {@code explain_login}, such as "the token expired at …"; hidden from clients */
     record Refused(String reason) implements LoginResult {}
 }

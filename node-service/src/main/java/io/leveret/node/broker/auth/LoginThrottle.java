@@ -9,25 +9,26 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Slows down those who guess passwords, and nobody else. Many clients may share an address: those behind a load
- * balancer, or of one site. So attempts count for the user and the address together, and only answers to failed logins
- * are delayed. Pure but for its lock, which is held for a look into a map; time is an argument. Any thread.
+ * Slows down password guessing without affecting other clients. Many clients may share an address, for example behind a
+ * load balancer or at one site, so attempts are counted per user and address, and only responses to failed logins are
+ * delayed. Deterministic, with the time passed as an argument. Thread-safe; the lock is only held for a map lookup.
  *
- * <p>Delays: up to {@link #FREE_FAILURES} of a user from an address nothing is added to the usual wait. Each further one
- * adds {@link #DELAY_STEP_NANOS}, up to {@link #MAX_EXTRA_DELAY_NANOS}, and {@link #FAILURE_DECAY_NANOS} take one failure away. All users
- * from an address together have {@link #FREE_FAILURES_PER_ADDRESS}, for somebody who tries one password with many names.
+ * <p>Delays: the first {@link #FREE_FAILURES} failures of a user from an address add nothing to the usual delay. Each
+ * further failure adds {@link #DELAY_STEP_NANOS}, up to {@link #MAX_EXTRA_DELAY_NANOS}, and one failure expires every
+ * {@link #FAILURE_DECAY_NANOS}. All users from an address share a further allowance of
+ * {@link #FREE_FAILURES_PER_ADDRESS}, which catches an attacker who tries one password with many names.
  *
- * <p>Somebody may guess over many connections at a time. After {@link #RATE_LIMIT_THRESHOLD} only {@link #CHECKS_PER_SECOND}
- * passwords for this user from this address are checked, unless the user has logged in from there before. So an attacker
- * cannot lock out the clients that share his address.
+ * <p>An attacker may also guess over many concurrent connections. After {@link #RATE_LIMIT_THRESHOLD} failures, only
+ * {@link #CHECKS_PER_SECOND} passwords per second are checked for that user and address, unless the user has logged in
+ * from it before. An attacker therefore cannot lock out clients that share the same address.
  *
- * <p>Bounds: an address may have {@link #MAX_DELAYED_PER_ADDRESS} connections whose answer waits, all together {@link
- * #MAX_DELAYED_CONNECTIONS}. Further ones that fail are closed at once. Of users with their addresses, the last {@link #MAX_SOURCES}
- * that failed are remembered, and as many that succeeded. A network of IPv6 counts as one address, since its hosts have
- * as many as they like.
+ * <p>Bounds: at most {@link #MAX_DELAYED_PER_ADDRESS} connections per address, and {@link #MAX_DELAYED_CONNECTIONS} in
+ * total, may wait for a delayed response. Further connections that fail are closed immediately. The last
+ * {@link #MAX_SOURCES} pairs of user and address that failed are tracked, and as many that succeeded. An IPv6 network
+ * counts as one address, since its hosts can use any number of addresses.
  */
 public final class LoginThrottle {
-    /** An application with a wrong password should get its answer as quickly as usual. */
+    /** Number of failures that add no delay, so that a misconfigured application still gets a prompt response. */
     public static final int FREE_FAILURES = 20;
 
     public static final int FREE_FAILURES_PER_ADDRESS = 200;
@@ -35,10 +36,10 @@ public final class LoginThrottle {
     public static final long DELAY_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     public static final long MAX_EXTRA_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
     public static final int RATE_LIMIT_THRESHOLD = 60;
-    /** Enough for clients that connect at the same time as hundreds with a wrong password. */
+    /** High enough for valid clients that connect at the same time as hundreds with a wrong password. */
     public static final int CHECKS_PER_SECOND = 50;
 
-    /** Far more than an application with a wrong password has, few enough to cost nothing. */
+    /** Far more connections than an application with a wrong password opens, but few enough to be cheap. */
     public static final int MAX_DELAYED_PER_ADDRESS = 256;
     /** A waiting connection costs a few KB. */
     public static final int MAX_DELAYED_CONNECTIONS = 4_096;
@@ -54,7 +55,7 @@ public final class LoginThrottle {
     private final Map<String, Integer> delayedByNetwork = new HashMap<>();
     private int delayedCount;
 
-    /** A user, or all, at an address or in a network. */
+    /** A user, or all users, at an address or IPv6 network. */
     private record Source(String user, String network) {
         static Source of(String user, InetAddress clientAddress) {
             return new Source(
@@ -69,7 +70,7 @@ public final class LoginThrottle {
         }
     }
 
-    /** The sources that were used last. */
+    /** An LRU map of sources. */
     private static final class LruMap<V> extends LinkedHashMap<Source, V> {
         private static final long serialVersionUID = 1;
 
@@ -88,7 +89,7 @@ public final class LoginThrottle {
         private final DecayingCounter checks = new DecayingCounter(TimeUnit.SECONDS.toNanos(1) / CHECKS_PER_SECOND);
     }
 
-    /** A number that falls with time, down to 0. */
+    /** A counter that decays linearly to 0 over time. */
     private static final class DecayingCounter {
         private final double nanosPerUnit;
         private double value;
@@ -111,7 +112,7 @@ public final class LoginThrottle {
         }
     }
 
-    /** Whether to check a password of this user from this address now. */
+    /** Returns whether a password of this user from this address may be checked now, and counts it if rate-limited. */
     public synchronized boolean tryAcquireCheck(String user, InetAddress clientAddress, long nowNanos) {
         Source source = Source.of(user, clientAddress);
         Attempts attempts = failedSources.get(source);
@@ -127,12 +128,12 @@ public final class LoginThrottle {
         return true;
     }
 
-    /** The user has logged in from this address. */
+    /** Records a successful login of the user from this address. */
     public synchronized void recordSuccess(String user, InetAddress clientAddress) {
         trustedSources.put(Source.of(user, clientAddress), true);
     }
 
-    /** An attempt has failed. @param user empty when it named none */
+    /** Records a failed attempt. {@code user} is empty if the attempt had no user name. */
     public synchronized void recordFailure(String user, InetAddress clientAddress, long nowNanos) {
         attemptsFor(user, clientAddress).failures.increment(nowNanos);
         if (!user.equals(ALL_USERS)) {
@@ -144,7 +145,7 @@ public final class LoginThrottle {
         return failedSources.computeIfAbsent(Source.of(user, clientAddress), source -> new Attempts());
     }
 
-    /** By how much to delay the answer to a failed login beyond the usual delay. */
+    /** Returns the delay to add to the usual one before responding to a failed login. */
     public synchronized long delayNanos(String user, InetAddress clientAddress, long nowNanos) {
         double excessFailures = Math.max(
                 attemptsFor(user, clientAddress).failures.valueAt(nowNanos) - FREE_FAILURES,
@@ -153,8 +154,8 @@ public final class LoginThrottle {
     }
 
     /**
-     * Reserves a place for a connection whose answer waits. {@link #releaseSlot} gives it back. @return false when there is
-     * none: the connection is to be closed at once
+     * Reserves a slot for a connection whose response is delayed, until {@link #releaseSlot} is called. Returns false
+     * if no slot is free, in which case the connection must be closed immediately.
      */
     public synchronized boolean tryReserveSlot(InetAddress clientAddress) {
         String network = Source.networkOf(clientAddress);
@@ -167,7 +168,7 @@ public final class LoginThrottle {
         return true;
     }
 
-    /** The wait is over, or the client has left. */
+    /** Releases a slot when the delay has elapsed or the client has disconnected. */
     public synchronized void releaseSlot(InetAddress clientAddress) {
         String network = Source.networkOf(clientAddress);
         int networkCount = delayedByNetwork.getOrDefault(network, 0);
@@ -182,7 +183,7 @@ public final class LoginThrottle {
         delayedCount--;
     }
 
-    /** How many connections wait. */
+    /** Returns the number of connections that are waiting for a delayed response. */
     public synchronized int delayedCount() {
         return delayedCount;
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.auth;
 
-/** A password was not checked, because there are too many attempts. Nothing is known about it. */
+/** Thrown when a password was not checked because there are too many attempts. It may or may not be correct. */
 public final class LoginsOverloadedException extends RuntimeException {
     LoginsOverloadedException(String reason) {
         super(reason, null, false, false);

@@ -8,11 +8,11 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * Stored passwords: base64 of four bytes of salt and the digest of salt and password. This is the form in which
- * definition files carry them, so that users can be imported with their passwords.
+ * Hashes and verifies passwords. A hash is the base64 encoding of a four-byte salt, followed by the digest of salt and
+ * password. Definitions files use the same format, so users can be imported with their passwords.
  */
 public final class PasswordHash {
-    /** The names of algorithms in definition files; this one is used for new passwords. */
+    /** The algorithm for new passwords, as named in definitions files. */
     public static final String SHA_256 = "rabbit_password_hashing_sha256";
 
     /** The algorithm of RabbitMQ up to 3.5. */
@@ -28,7 +28,7 @@ public final class PasswordHash {
     }
 
     /**
-     * The hash of a password with SHA-256.
+     * Hashes a password with SHA-256.
      *
      * @param salt four random bytes
      */
@@ -36,15 +36,15 @@ public final class PasswordHash {
         return SaltedHash.of(password, salt);
     }
 
-    /** As {@link #of(byte[], byte[])}, the password in UTF-8. */
+    /** Like {@link #of(byte[], byte[])}, with the password encoded as UTF-8. */
     public static String of(String password, byte[] salt) {
         return of(password.getBytes(StandardCharsets.UTF_8), salt);
     }
 
-    /** Whether the password is the one of the hash. False for an empty hash or an unknown algorithm. */
+    /** Returns whether the password matches the hash. False for an empty hash or an unknown algorithm. */
     public static boolean matches(String hash, String algorithm, byte[] password) {
         String digestName = DIGESTS.get(algorithm);
-        // RabbitMQ refuses blank passwords, whatever was stored.
+        // RabbitMQ refuses blank passwords, regardless of the stored hash.
         if (hash.isEmpty() || digestName == null || password.length == 0) {
             return false;
         }
@@ -62,7 +62,7 @@ public final class PasswordHash {
         return MessageDigest.isEqual(expected, SaltedHash.digest(digestName, salt, password));
     }
 
-    /** Whether a hash in base64 is as long as those of this algorithm are. If not, no password matches it. */
+    /** Returns whether a base64 hash has the correct length for the algorithm. If not, no password can match it. */
     public static boolean hasValidLength(String algorithm, String hash) {
         String name = DIGESTS.get(algorithm);
         return name != null

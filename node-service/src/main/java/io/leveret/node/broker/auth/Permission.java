@@ -2,13 +2,13 @@ package io.leveret.node.broker.auth;
 
 import java.util.Locale;
 
-/** The three things a user can be allowed to do with an exchange or a queue. */
+/** The three kinds of access that a user can have to an exchange or queue. */
 public enum Permission {
     CONFIGURE,
     WRITE,
     READ;
 
-    /** As RabbitMQ writes it. */
+    /** Returns the name as RabbitMQ spells it. */
     public String lowerCaseName() {
         return name().toLowerCase(Locale.ROOT);
     }

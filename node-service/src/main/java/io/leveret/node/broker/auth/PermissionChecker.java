@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions that each operation of a user takes. AMQP channels and the control API both ask here, so a user may do
- * the same over AMQP, HTTP and the pages. Any thread.
+ * Checks the permissions that each operation of a user requires. AMQP channels and the control API both use this class,
+ * so a user has the same permissions over AMQP, HTTP and the UI. Thread-safe.
  *
  * <pre>
  * operation                            configure   write         read
@@ -39,8 +39,10 @@ import org.jspecify.annotations.Nullable;
  * consume, get, purge                                            queue
  * </pre>
  *
- * <p>Topic permissions restrict the keys of topic exchanges. Permissions are not enough for an internal queue: see
- * {@link QueueKind}. A passive vhost refuses publishing and reading, even to the operator. Every method throws {@link AccessRefusedException} when a permission is missing. For a login of an external backend it may throw {@link AuthorizationPendingException}, unless these rights are {@link #blocking}.
+ * <p>Topic permissions restrict the keys of topic exchanges. Internal queues have additional restrictions: see
+ * {@link QueueKind}. A passive vhost refuses publishing and consuming, even for the operator. Every method throws
+ * {@link AccessRefusedException} when a permission is missing. For a login from an external backend it may also throw
+ * {@link AuthorizationPendingException}, unless this checker was created by {@link #blocking}.
  */
 public final class PermissionChecker {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
@@ -49,19 +51,19 @@ public final class PermissionChecker {
     private static final String IMPERSONATOR = "impersonator";
     private static final RoutingKeyChecker ALLOW_ANY_KEY = key -> {};
 
-    /** So many questions about vhosts are open at a time. */
+    /** Maximum number of concurrent vhost checks. */
     private static final int VHOST_BATCH_SIZE = 16;
 
     private static final int MAX_AWAITED_EXCHANGES = 64;
 
     private final Permissions permissions;
     private final @Nullable Consumer<CompletionStage<Void>> waiter;
-    /** Null for the operator, who may do everything. */
+    /** Null for the operator, who is unrestricted. */
     private volatile @Nullable Subject subject;
-    /** The unknown exchanges for which this node has caught up with the cluster. */
+    /** The unknown exchanges for which this node has already waited for its metadata to catch up. */
     private final Set<ExchangeName> awaitedExchanges = ConcurrentHashMap.newKeySet();
 
-    /** @param creator null for the operator, who may do everything */
+    /** @param creator null for the operator, who is unrestricted */
     public PermissionChecker(Permissions permissions, @Nullable Creator creator) {
         this(permissions, creator == null ? null : Subject.ofCreator(permissions, creator), null);
     }
@@ -77,24 +79,24 @@ public final class PermissionChecker {
         return new PermissionChecker(permissions, subject, null);
     }
 
-    /** The same rights for a thread that may block. @param waiter returns when the stage has completed */
+    /** Returns a checker for a thread that may block. {@code waiter} must block until the given stage completes. */
     public PermissionChecker blocking(Consumer<CompletionStage<Void>> waiter) {
         return new PermissionChecker(permissions, subject, waiter);
     }
 
-    /** Goes on with the rights of a new token. */
+    /** Switches to the permissions of a renewed token. */
     public void renew(PermissionChecker renewed) {
         subject = renewed.subject;
     }
 
-    /** The routing keys with which the user may publish to one exchange. */
+    /** Checks the routing keys with which the user publishes to one exchange. */
     @FunctionalInterface
     public interface RoutingKeyChecker {
-        /** Throws {@link AccessRefusedException} when the user may not publish with this key. */
+        /** Throws {@link AccessRefusedException} if the user may not publish with this key. */
         void check(String routingKey);
     }
 
-    /** For anything in a vhost, as a connection to it would be checked. */
+    /** Checks access to the vhost, as for a new connection. */
     public void checkVhostAccess(VhostName vhost) {
         Subject principal = subject;
         if (principal != null) {
@@ -102,7 +104,7 @@ public final class PermissionChecker {
         }
     }
 
-    /** Those of the vhosts that the user may enter. The rights must be {@link #blocking}. */
+    /** Returns the given vhosts that the user may access. Requires a checker from {@link #blocking}. */
     public List<VhostName> accessibleVhosts(Collection<VhostName> vhosts) {
         Subject principal = subject;
         if (principal == null) {
@@ -123,7 +125,7 @@ public final class PermissionChecker {
         return accessible;
     }
 
-    /** None for the operator. */
+    /** Returns the user's tags. The operator has none. */
     public List<String> tags() {
         Subject principal = subject;
         if (principal == null) {
@@ -141,7 +143,7 @@ public final class PermissionChecker {
                         .toList();
     }
 
-    /** For what takes the tag administrator. @param resource follows "access to" in the refusal */
+    /** Requires the administrator tag. {@code resource} follows "access to" in the message of the refusal. */
     public void checkAdministrator(String resource) {
         Subject principal = subject;
         if (principal != null
@@ -150,7 +152,7 @@ public final class PermissionChecker {
         }
     }
 
-    /** The only {@code user_id} that the user's own messages may have; null if they may have any. */
+    /** Returns the only {@code user_id} that the user may set on messages, or null if any is allowed. */
     public @Nullable String requiredUserId() {
         Subject principal = subject;
         return principal == null || tags().contains(IMPERSONATOR)
@@ -158,7 +160,7 @@ public final class PermissionChecker {
                 : principal.login().user().value();
     }
 
-    /** For making the broker publish messages that have this {@code user_id}. */
+    /** Checks that the user may have the broker publish messages with this {@code user_id}. */
     public void checkUserId(String userId) {
         String requiredId = requiredUserId();
         if (requiredId != null && !requiredId.equals(userId)) {
@@ -167,10 +169,10 @@ public final class PermissionChecker {
     }
 
     /**
-     * Checks a declaration of a queue.
+     * Checks a queue declaration.
      *
-     * @return why the user may not create the queue with these arguments, or null. If the queue exists already, the
-     *     declaration changes nothing and is allowed all the same.
+     * @return the refusal that applies if the queue has to be created with these arguments, or null. If the queue
+     *     already exists, the declaration changes nothing and is allowed regardless.
      */
     public @Nullable AccessRefusedException checkDeclareQueue(
             QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
@@ -181,7 +183,7 @@ public final class PermissionChecker {
                 : null;
     }
 
-    /** Checks a declaration of an exchange. @return as for {@link #checkDeclareQueue} */
+    /** Checks an exchange declaration. The result is as for {@link #checkDeclareQueue}. */
     public @Nullable AccessRefusedException checkDeclareExchange(
             ExchangeName exchange, Map<String, ? extends @Nullable Object> arguments) {
         ExchangeName declared = new ExchangeName(exchange.vhost(), withoutLineBreaks(exchange.value()));
@@ -194,7 +196,7 @@ public final class PermissionChecker {
     private @Nullable AccessRefusedException checkLinkedExchange(VhostName vhost, String target, Runnable sourceCheck) {
         try {
             sourceCheck.run();
-            if (ShortString.fits(target)) { // a declaration with any other name is refused for that
+            if (ShortString.fits(target)) { // a longer name fails validation anyway
                 check(Permission.WRITE, new ExchangeName(vhost, target));
             }
             return null;
@@ -211,13 +213,13 @@ public final class PermissionChecker {
         check(Permission.CONFIGURE, exchange);
     }
 
-    /** For consuming, getting and purging. */
+    /** Checks that the user may consume from, get from or purge the queue. */
     public void checkReadQueue(QueueName queue) {
         checkBrowseQueue(queue);
         refuseIfPassive(queue.vhost());
     }
 
-    /** For seeing messages without taking them. */
+    /** Checks that the user may view the queue's messages without removing them. */
     public void checkBrowseQueue(QueueName queue) {
         check(Permission.READ, queue);
     }
@@ -228,30 +230,30 @@ public final class PermissionChecker {
         }
     }
 
-    /** For taking messages of an exchange, by bindings that are checked on their own. */
+    /** Checks read access to an exchange whose bindings are checked separately. */
     public void checkReadExchange(ExchangeName source) {
         check(Permission.READ, source);
     }
 
-    /** For taking the messages of an exchange, as a binding with this key would. */
+    /** Checks read access to an exchange, as for a binding with this key. */
     public void checkReadExchange(ExchangeName source, String bindingKey) {
         check(Permission.READ, source);
         checkTopic(Permission.READ, source, bindingKey);
     }
 
-    /** For binding a queue, and for removing the binding. */
+    /** Checks that the user may bind or unbind a queue. */
     public void checkBind(QueueName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
         checkReadExchange(source, bindingKey);
     }
 
-    /** For binding an exchange, and for removing the binding. */
+    /** Checks that the user may bind or unbind an exchange. */
     public void checkBind(ExchangeName destination, ExchangeName source, String bindingKey) {
         check(Permission.WRITE, destination);
         checkReadExchange(source, bindingKey);
     }
 
-    /** Checks that the user may publish to the exchange at all. The result then checks the key of each message. */
+    /** Checks that the user may publish to the exchange, and returns a checker for each message's routing key. */
     public RoutingKeyChecker checkPublish(ExchangeName exchange) {
         check(Permission.WRITE, exchange);
         refuseIfPassive(exchange.vhost());
@@ -268,7 +270,7 @@ public final class PermissionChecker {
                 && image().exchange(exchange) == null
                 && awaitedExchanges.size() < MAX_AWAITED_EXCHANGES
                 && awaitedExchanges.add(exchange)) {
-            // Another node may have declared it just now, with a type that has no topics.
+            // Another node may have just declared the exchange, with a type other than topic.
             await(new AuthorizationPendingException(
                     permissions.definitions().fetchLatest().<Void>handle((image, thrown) -> null)));
             checkTopic(permission, exchange, key);
@@ -277,7 +279,7 @@ public final class PermissionChecker {
         }
     }
 
-    /** Whether keys are checked at this exchange. One that this node does not know yet may be a topic exchange. */
+    /** Returns whether routing keys must be checked. An unknown exchange may turn out to be a topic exchange. */
     private boolean needsTopicCheck(ExchangeName exchange) {
         Subject principal = subject;
         if (principal == null || exchange.value().isEmpty()) {
@@ -298,7 +300,8 @@ public final class PermissionChecker {
         if (principal == null) {
             return;
         }
-        // To write is to bind or unbind. The vhost refuses a new binding, and an old one must be removable.
+        // WRITE means bind or unbind. The vhost refuses new bindings to internal queues, but old ones must be
+        // removable.
         if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
             if (kind == QueueKind.DELAY) {
@@ -333,7 +336,10 @@ public final class PermissionChecker {
         }
     }
 
-    /** The backend's answer, without the rules for internal queues and passive vhosts. It throws only for an outage. */
+    /**
+     * Returns the backend's decision, ignoring the rules for internal queues and passive vhosts. A refusal is only
+     * thrown for an outage.
+     */
     public boolean allows(AccessCheck accessCheck) {
         while (true) {
             Subject principal = subject;
@@ -351,7 +357,7 @@ public final class PermissionChecker {
         }
     }
 
-    /** Whether {@link #scopesIn} gives all rights, as for a token. */
+    /** Returns whether {@link #scopesIn} covers all of the user's permissions, as it does for a token. */
     public boolean hasOnlyScopes() {
         Subject principal = subject;
         return principal != null && principal.login().link().authz().equals(AuthBackend.OAUTH2);
@@ -382,7 +388,7 @@ public final class PermissionChecker {
         return permissions.definitions().image();
     }
 
-    /** As the broker names what it declares: the permission must be for the name that the object gets. */
+    /** Strips line breaks as the broker does on declaration, so that the check applies to the object's actual name. */
     private static String withoutLineBreaks(String name) {
         return name.replace("\n", "").replace("\r", "");
     }

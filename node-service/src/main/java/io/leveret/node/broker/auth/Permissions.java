@@ -14,15 +14,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permissions of internal users. {@link PermissionChecker} knows which of them an operation takes. Any thread. A pattern may match anywhere in the name; an empty pattern allows only the
- * empty name. Answers are remembered with the permission record, which is replaced when it changes.
+ * Evaluates the permissions of internal users; {@link PermissionChecker} determines which ones an operation requires. A
+ * pattern may match anywhere in the name, and an empty pattern allows only the empty name. Decisions are cached per
+ * permission record, which is replaced when it changes. Thread-safe.
  */
 public final class Permissions {
     private static final String CONNECTION_LIMIT_KEY = "max-connections";
     private static final String CHANNEL_LIMIT_KEY = "max-channels";
-    /** The number of permission records in the cache. When it is reached, the cache is cleared. */
+    /** Maximum number of cached permission records. The cache is cleared when it is full. */
     private static final int MAX_CACHED_PERMISSIONS = 10_000;
-    /** The number of names in the cache, for all users together. When it is reached, the cache is cleared. */
+    /** Maximum number of cached decisions, across all users. The cache is cleared when it is full. */
     private static final int MAX_CACHED_DECISIONS = 50_000;
 
     private final Definitions definitions;
@@ -46,7 +47,6 @@ public final class Permissions {
         decisionCount.set(0);
     }
 
-    /** The number of answers in the cache. */
     int cachedDecisionCount() {
         return permissionCache.values().stream()
                 .mapToInt(permission -> permission.decisions.size())
@@ -57,7 +57,7 @@ public final class Permissions {
         return definitions;
     }
 
-    /** What an internal user may do, now and after each change. */
+    /** Returns an authorizer for an internal user, which always reflects the current permissions. */
     Authorizer authorizerFor(UserName user) {
         return check -> switch (check.kind()) {
             case VHOST -> hasVhostAccess(user, check.vhost());
@@ -68,22 +68,22 @@ public final class Permissions {
         };
     }
 
-    /** Whether the user has any permission record for the vhost. */
+    /** Returns whether the user has a permission record for the vhost. */
     public boolean hasVhostAccess(UserName user, VhostName vhost) {
         return definitions.image().permission(user, vhost) != null;
     }
 
-    /** The number of connections that a user may have at a time; negative: no limit. */
+    /** Returns the user's limit on concurrent connections, or a negative number if there is none. */
     public long maxConnections(UserName user) {
         return limit(definitions.image().userLimits(user), CONNECTION_LIMIT_KEY);
     }
 
-    /** The number of channels that a user may have at a time, over all connections; negative: no limit. */
+    /** Returns the user's limit on channels across all connections, or a negative number if there is none. */
     public long maxChannels(UserName user) {
         return limit(definitions.image().userLimits(user), CHANNEL_LIMIT_KEY);
     }
 
-    /** The number of connections that a vhost may have at a time; negative: no limit. */
+    /** Returns the vhost's limit on concurrent connections, or a negative number if there is none. */
     public long maxConnections(VhostName vhost) {
         ParameterDefinition limits = definitions.image().parameter(vhost, "vhost-limits", "limits");
         return limits != null && limits.value() instanceof Map<?, ?> map ? limit(map, CONNECTION_LIMIT_KEY) : -1;
@@ -94,8 +94,8 @@ public final class Permissions {
     }
 
     /**
-     * Whether the user's topic permission, if there is one for that exchange, allows this key: WRITE for publishing,
-     * READ for binding.
+     * Returns whether the user's topic permission for the exchange, if any, allows this key. Publishing checks WRITE,
+     * and binding checks READ.
      */
     boolean allowsTopic(UserName user, Permission permission, ExchangeName exchange, String routingKey) {
         TopicPermissionDefinition topic = definitions.image().topicPermission(user, exchange.vhost(), exchange.value());
@@ -131,7 +131,7 @@ public final class Permissions {
         try {
             return pattern.isEmpty() ? null : BoundedPattern.compile(pattern);
         } catch (IllegalArgumentException e) {
-            // Validation keeps such a pattern out; if one got in, it allows nothing.
+            // Validation should have rejected this pattern. Treat it as an empty one.
             return null;
         }
     }
@@ -140,7 +140,7 @@ public final class Permissions {
         return pattern == null ? name.isEmpty() : pattern.isIn(name);
     }
 
-    /** A permission record with compiled patterns and a cache. */
+    /** A permission record with compiled patterns and a cache of decisions. */
     private final class CompiledPermission {
         private final @Nullable BoundedPattern[] patterns;
         private final Map<DecisionKey, Boolean> decisions = new ConcurrentHashMap<>();
@@ -177,6 +177,5 @@ public final class Permissions {
         }
     }
 
-    /** The key of the cache. */
     private record DecisionKey(Permission permission, String name) {}
 }

@@ -5,18 +5,15 @@ import io.leveret.model.VhostName;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Counts the connections and channels on the other nodes, because limits of users and vhosts apply to the whole
- * cluster.
- */
+/** Counts the connections and channels on the other nodes, because user and vhost limits are cluster-wide. */
 @FunctionalInterface
 public interface RemoteUsageProvider {
-    /** For a cluster with one node. */
+    /** The implementation for a single-node cluster. */
     RemoteUsageProvider NO_OTHER_NODES = (user, vhost) -> CompletableFuture.completedFuture(Usage.NONE);
 
     /**
-     * Returns the sum over all other nodes that answer. It includes everything that was open before this call. Any
-     * thread. The stage never fails, and completes within seconds.
+     * Returns the sum over all other nodes that respond. It includes everything that was open before this call.
+     * Thread-safe. The stage never fails, and completes within seconds.
      */
     CompletionStage<Usage> query(UserName user, VhostName vhost);
 }

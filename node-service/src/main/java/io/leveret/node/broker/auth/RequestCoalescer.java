@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets equal requests to a backend share one, and caches their answers. Failures are never cached. Any thread. Bound:
- * {@link #MAX_CACHE_ENTRIES} answers; each backend limits its open requests.
+ * Coalesces identical in-flight requests to a backend, and caches the responses. Failures are never cached.
+ * Thread-safe. Bound: {@link #MAX_CACHE_ENTRIES} responses; each backend limits its own requests in flight.
  */
 final class RequestCoalescer<K, V> {
     private static final int MAX_CACHE_ENTRIES = 20_000;
@@ -22,19 +22,19 @@ final class RequestCoalescer<K, V> {
     private final Predicate<V> isCacheable;
     private final NodeClock clock;
     private final Map<K, CompletableFuture<V>> inFlight = new HashMap<>();
-    /** The oldest comes first, and all live equally long. */
+    /** In insertion order, which is also expiry order because all entries have the same TTL. */
     private final Map<K, CacheEntry<V>> cache = new LinkedHashMap<>();
 
     private record CacheEntry<V>(V response, long cachedAtNanos) {}
 
-    /** @param cacheTime zero for no cache */
+    /** @param cacheTime zero disables the cache */
     RequestCoalescer(Duration cacheTime, Predicate<V> isCacheable, NodeClock clock) {
         this.ttlNanos = cacheTime.toNanos();
         this.isCacheable = isCacheable;
         this.clock = clock;
     }
 
-    /** @param request must not throw */
+    /** Returns a cached or in-flight response for the key, or else calls {@code request}, which must not throw. */
     CompletionStage<V> get(K key, Supplier<CompletionStage<V>> request) {
         CompletableFuture<V> future = new CompletableFuture<>();
         synchronized (this) {

@@ -19,17 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An external backend with what all of them need: a timeout, shared requests, the cache, and a circuit breaker. Only a probe
- * that fails slowly opens the breaker. So neither one user's odd request nor a service that dislikes probes locks anybody out. Any thread.
+ * Wraps an external backend with a timeout, request coalescing, a cache and a circuit breaker. Only a probe that fails
+ * slowly opens the breaker, so neither one user's unusual request nor a service that rejects probes locks anyone out.
+ * Thread-safe.
  */
 public final class ResilientAuthBackend implements AuthBackend {
-    /** Passed as notes, it lets a request be shared and cached. Any other one reaches the backend itself. */
+    /**
+     * A marker that allows a request to be coalesced and cached. A request with any other consumer of notes always
+     * reaches the backend.
+     */
     static final Consumer<String> NO_NOTES = note -> {};
 
     private static final Logger LOG = LoggerFactory.getLogger(ResilientAuthBackend.class);
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** How long a failed request counts against the health, unless a later one succeeds. */
+    /** How long a failed request marks the backend as unhealthy, unless a later request succeeds. */
     private static final long UNHEALTHY_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final AuthBackend backend;
@@ -76,7 +80,7 @@ public final class ResilientAuthBackend implements AuthBackend {
             if (outage != null || clock.nanoTime() - lastProbeNanos >= PROBE_INTERVAL_NANOS) {
                 probe();
             }
-            logins.evictExpired(); // an account may hold a password
+            logins.evictExpired(); // a cached account may contain a password
             accessChecks.evictExpired();
             timer.schedule(this::tick, TICK_NANOS);
         }
@@ -120,7 +124,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         return backend.authorizerFor(account);
     }
 
-    /** @param authorizer those of the account */
+    /** @param authorizer the account's authorizer */
     CompletionStage<Boolean> checkAccess(
             Account account, Authorizer authorizer, AccessCheck check, Consumer<String> notes) {
         AccessCheck normalized = check.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
@@ -161,7 +165,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         }
     }
 
-    /** Never fails: the result is in {@link #failureReason}. */
+    /** Never fails. The result is reported by {@link #failureReason}. */
     @Override
     public CompletionStage<Void> probe() {
         return probes.get("", () -> {
@@ -185,11 +189,11 @@ public final class ResilientAuthBackend implements AuthBackend {
         return newOutage == null;
     }
 
-    /** The stage fails only with {@link BackendUnavailableException}, and in time. */
+    /** Applies the timeout to a call, and converts any failure to a {@link BackendUnavailableException}. */
     private <V extends @Nullable Object> CompletionStage<V> withTimeout(Supplier<CompletionStage<V>> call) {
         CompletableFuture<V> result = new CompletableFuture<>();
         Duration timeout = backend.timeout();
-        // The backend's own timeout comes first, because its reason names the server.
+        // Give the backend's own timeout a head start, because its message names the server.
         Cancellable deadline = timer.schedule(
                 () -> result.completeExceptionally(
                         new BackendUnavailableException(name(), Causes.timedOut("request", timeout))),
@@ -205,7 +209,10 @@ public final class ResilientAuthBackend implements AuthBackend {
         return result;
     }
 
-    /** The message of an unexpected exception may quote a secret, so only its class and place are shown. */
+    /**
+     * Converts a failure. The message of an unexpected exception may quote a secret, so only its class and location are
+     * reported.
+     */
     private BackendUnavailableException toUnavailable(Throwable thrown) {
         Throwable cause = Causes.unwrap(thrown);
         if (cause instanceof BackendUnavailableException unavailable) {
@@ -216,7 +223,7 @@ public final class ResilientAuthBackend implements AuthBackend {
                 name(), "unexpected " + cause.getClass().getName() + (trace.length == 0 ? "" : " at " + trace[0]));
     }
 
-    /** Why the last probe or the last request has failed; null if the backend is healthy. */
+    /** Returns the reason why the last probe or request failed, or null if the backend is healthy. */
     public @Nullable String failureReason() {
         BackendUnavailableException currentOutage = outage;
         Failure failure = lastFailure;
@@ -228,12 +235,12 @@ public final class ResilientAuthBackend implements AuthBackend {
                 : null;
     }
 
-    /** Logins and questions that were neither cached nor shared. */
+    /** Returns the number of logins and access checks, excluding cache hits and coalesced calls. */
     public long requestCount() {
         return requests.sum();
     }
 
-    /** Those of the {@link #requestCount} that got no answer. */
+    /** Returns the number of {@link #requestCount} that failed. */
     public long failureCount() {
         return failures.sum();
     }

@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A right in the notation of RabbitMQ's OAuth 2 scopes, without their prefix: {@code read:VHOST/NAME[/KEY]}. Each part is
- * percent-encoded, and a star stands for any text. Pure.
+ * A permission in the notation of RabbitMQ's OAuth 2 scopes, without their prefix: {@code read:VHOST/NAME[/KEY]}. Each
+ * segment is percent-encoded, and an asterisk is a wildcard. Deterministic.
  *
- * @param key null if the scope allows no key of a topic exchange
+ * @param key null if the scope allows no routing key on a topic exchange
  */
 public record Scope(
         Permission permission,
@@ -21,7 +21,7 @@ public record Scope(
         Glob name,
         @Nullable Glob key) {
 
-    /** Null if the text is no such scope. */
+    /** Parses a scope, or returns null if the string is not a valid one. */
     public static @Nullable Scope parse(String text) {
         for (Permission permission : Permission.values()) {
             if (text.startsWith(permission.lowerCaseName() + ":")) {
@@ -52,7 +52,10 @@ public record Scope(
         return false;
     }
 
-    /** Any scope opens its vhosts. A name stands for both the queue and the exchange. */
+    /**
+     * Returns whether this scope allows the access. Any scope grants access to its vhosts, and a name matches both
+     * queues and exchanges.
+     */
     public boolean allows(AccessCheck accessCheck) {
         if (!vhost.matches(accessCheck.vhost().value())) {
             return false;
@@ -64,18 +67,18 @@ public record Scope(
                                 || (key != null && key.matches(accessCheck.routingKey()))));
     }
 
-    /** The same for only this vhost. */
+    /** Returns a copy that is restricted to the given vhost. */
     public Scope restrictTo(VhostName vhostName) {
         return new Scope(permission, Glob.literal(vhostName.value()), name, key);
     }
 
-    /** The text that {@link #parse} reads. */
+    /** Returns the format that {@link #parse} accepts. */
     @Override
     public String toString() {
         return permission.lowerCaseName() + ":" + vhost + "/" + name + (key == null ? "" : "/" + key);
     }
 
-    /** @param literals the literal texts before, between and after the stars */
+    /** @param literals the literal segments before, between and after the wildcards */
     public record Glob(List<String> literals) {
         public static final Glob ANY = new Glob(List.of("", ""));
 
@@ -90,7 +93,7 @@ public record Scope(
                     .toList());
         }
 
-        /** As in RabbitMQ, a star ends at the first match of what follows, so {@code *.log} does not match a.log.log. */
+        /** As in RabbitMQ, a wildcard does not backtrack, so {@code *.log} does not match a.log.log. */
         public boolean matches(String text) {
             if (!text.startsWith(literals.get(0))) {
                 return false;

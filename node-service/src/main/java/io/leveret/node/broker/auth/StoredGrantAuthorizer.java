@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The rights in the grant of an external author. A backend answers apart for a queue and an exchange of one name, so a stored
- * scope may begin with its kind. Pure.
+ * Authorizes by the stored grant of a creator from an external backend. A backend may decide differently for a queue
+ * and an exchange of the same name, so a stored scope may be prefixed with its kind. Deterministic.
  */
 public final class StoredGrantAuthorizer implements Authorizer {
     private final String backend;
@@ -19,7 +19,7 @@ public final class StoredGrantAuthorizer implements Authorizer {
         exchangeScopes = parseScopes(grant, AccessCheck.Kind.EXCHANGE);
     }
 
-    /** The text of a scope that holds only for questions of this kind. Topics belong to exchanges. */
+    /** Formats a scope that only applies to checks of the given kind. Topic checks count as exchange checks. */
     public static String formatForKind(AccessCheck.Kind kind, Scope scope) {
         return prefix(kind) + scope;
     }

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose rights {@link PermissionChecker} checks: a login, or the stored author of a bridge. Any thread.
+ * The principal whose permissions {@link PermissionChecker} checks: a login, or a bridge's stored creator. Thread-safe.
  *
- * @param decisionCache null if {@code authorizer} knows every answer
+ * @param decisionCache null if {@code authorizer} never needs a server
  */
 record Subject(
         Login login, Authorizer authorizer, @Nullable AccessDecisionCache decisionCache, BooleanSupplier isExpired) {
@@ -35,7 +35,7 @@ record Subject(
                 () -> false);
     }
 
-    /** Throws as {@link AccessDecisionCache#allows} does. */
+    /** Returns the decision, or throws like {@link AccessDecisionCache#allows}. */
     boolean allows(AccessCheck accessCheck) {
         Boolean decision = authorizer.checkLocally(accessCheck);
         return decision == null ? decisionCache != null && decisionCache.allows(accessCheck) : decision;

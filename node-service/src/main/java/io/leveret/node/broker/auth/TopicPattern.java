@@ -4,13 +4,12 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 
 /**
- * Replaces the variables in the patterns of topic permissions: {@code {username}} and {@code {vhost}} become literal
- * text. {@code {client_id}} belongs to other protocols and stays as it is.
+ * Expands the variables in topic permission patterns: {@code {username}} and {@code {vhost}} are replaced by their
+ * escaped values. {@code {client_id}} is only set by other protocols, and is matched literally.
  */
 public final class TopicPattern {
     private TopicPattern() {}
 
-    /** The expression with its variables replaced. */
     public static String expand(String pattern, UserName user, VhostName vhost) {
         return pattern.indexOf('{') < 0
                 ? pattern

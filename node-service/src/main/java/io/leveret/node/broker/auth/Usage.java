@@ -1,21 +1,20 @@
 package io.leveret.node.broker.auth;
 
 /**
- * The connections and channels that count against limits.
+ * The numbers of connections and channels that count towards limits.
  *
- * @param vhostConnections connections to a vhost
- * @param userConnections connections of a user
- * @param channels of a user, over all connections
+ * @param vhostConnections the connections to a vhost
+ * @param userConnections the connections of a user
+ * @param channels the channels of a user, across all connections
  */
 public record Usage(Count vhostConnections, Count userConnections, Count channels) {
-    /** No connection and no channel. */
     public static final Usage NONE = new Usage(Count.ZERO, Count.ZERO, Count.ZERO);
 
     /**
-     * Connections or channels in use.
+     * A count of connections or channels.
      *
-     * @param open those that are open
-     * @param pending those that were requested and not decided yet
+     * @param open the number that are open
+     * @param pending the number that have been requested, but not yet admitted or refused
      */
     public record Count(int open, int pending) {
         public static final Count ZERO = new Count(0, 0);

@@ -1,4 +1,4 @@
-/** Who may log in and what they may do. */
+/** Authentication and authorization. */
 @NullMarked
 package io.leveret.node.broker.auth;
 

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of changes to vhosts, users and permissions. */
+/** Validates and applies changes to vhosts, users and permissions. */
 final class AccessRules {
     private AccessRules() {}
 

@@ -1,9 +1,9 @@
 package io.leveret.node.broker.definitions;
 
 /**
- * A change of the definitions that this node has proposed, after it took effect. Each change has one such node.
+ * A definition change that this node proposed, and that has taken effect. Each change has exactly one proposer.
  *
  * @param author as in {@link Definitions#submit(DefinitionChange, String)}
- * @param delta lists changes of the topology. Compare the images for all others
+ * @param delta lists the topology changes. For all other changes, compare the two images.
  */
 public record AuthoredChange(String author, DefinitionsDelta delta, DefinitionsImage before, DefinitionsImage after) {}

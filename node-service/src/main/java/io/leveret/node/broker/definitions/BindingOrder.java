@@ -10,19 +10,20 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * The identity of a binding, as an order: source, key, destination, arguments. The key comes before the destination so
- * that routing can search the bindings of an exchange by key, and needs no table of its own. Arguments compare by their
- * bytes with the keys sorted, because byte arrays among them have no usable equals and clients send them in any order.
+ * Orders bindings by their identity: source, key, destination and arguments. The key precedes the destination so that
+ * routing can search an exchange's bindings by key, without a table of its own. Arguments are compared by their encoded
+ * bytes with sorted keys, because they may contain byte arrays, which have no usable equals, and clients send them in
+ * any order.
  */
 public final class BindingOrder {
     public static final Comparator<BindingDefinition> INSTANCE = BindingOrder::compare;
 
-    /** No queue has the empty name. */
+    /** Sorts before every real destination, because no queue has an empty name. */
     private static final Destination LOWEST_DESTINATION = new Destination(Kind.QUEUE, "");
 
     private BindingOrder() {}
 
-    /** A position in this order: directly before the bindings of an exchange with this key. */
+    /** Returns a search key that sorts immediately before all of the exchange's bindings with this binding key. */
     public static BindingDefinition lowerBound(ExchangeName source, String bindingKey) {
         return new BindingDefinition(source, LOWEST_DESTINATION, bindingKey, Map.of());
     }
@@ -48,7 +49,7 @@ public final class BindingOrder {
         return Arrays.compareUnsigned(FieldValueCodec.encode(a.arguments()), FieldValueCodec.encode(b.arguments()));
     }
 
-    /** The destination of a binding and its vhost: the key of the index by destination. */
+    /** The destination of a binding together with its vhost, used as the key of the index by destination. */
     record Target(VhostName vhost, Kind kind, String name) implements Comparable<Target> {
         private static final Comparator<Target> ORDER =
                 Comparator.comparing(Target::vhost).thenComparing(Target::kind).thenComparing(Target::name);

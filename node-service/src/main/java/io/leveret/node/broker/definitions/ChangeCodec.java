@@ -38,9 +38,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Encodes changes of the definitions as a tag, followed by the fields. The log and snapshot around them have a version
- * and a checksum, so a change has neither. A tag always stands for the same change with the same fields. If a change
- * needs other fields, it gets a new tag.
+ * Encodes a definition change as a tag followed by its fields. The enclosing log and snapshot have a version and a
+ * checksum, so a change has neither. A tag always denotes the same change with the same fields; a change that needs
+ * different fields gets a new tag.
  */
 public final class ChangeCodec {
     private static final int PUT_PARAMETER = 24;
@@ -67,7 +67,7 @@ public final class ChangeCodec {
             writeInternal(out, internal);
             return;
         }
-        @SuppressWarnings("unchecked") // the table maps each class to the layout of its own changes
+        @SuppressWarnings("unchecked") // the table maps each class to the layout for that class
         Layout<DefinitionChange> layout =
                 (Layout<DefinitionChange>) Objects.requireNonNull(BY_CLASS.get(change.getClass()));
         out.putByte(layout.tag);
@@ -118,7 +118,7 @@ public final class ChangeCodec {
         return read(in, in.getByte());
     }
 
-    /** The same for a change that release 0.1.0 has written. */
+    /** Reads a change that was written by release 0.1.0. */
     public static DefinitionChange readV1(RecordReader in) {
         int tag = in.getByte();
         return tag == PUT_PARAMETER ? InternalStateCodec.decodePut(DefinitionCodec.readParameterV1(in)) : read(in, tag);

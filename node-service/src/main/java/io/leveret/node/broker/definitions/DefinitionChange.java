@@ -17,8 +17,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One edit of the definitions. Pure: the same change on the same image gives the same result on every node. The
- * proposer checks what the image does not tell, such as the permissions of the caller, or whether a queue is empty.
+ * A change to the definitions. Deterministic: the same change on the same image gives the same result on every node.
+ * The proposer checks whatever the image does not contain, such as the caller's permissions or whether a queue is
+ * empty.
  */
 public sealed interface DefinitionChange {
     /** Applies the change to an image. */
@@ -31,7 +32,7 @@ public sealed interface DefinitionChange {
                 : new AppliedChange(edit.image(), outcome, edit.delta());
     }
 
-    /** Checks the change, then edits the image. A refused change, and one without effect, edits nothing. */
+    /** Validates the change, and applies it to the edit. A refused change or a no-op leaves the edit untouched. */
     Outcome perform(ImageEdit edit);
 
     /** The result of a change. */
@@ -45,7 +46,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a vhost with its content. */
+    /** Deletes a vhost with everything in it. */
     record DeleteVhost(VhostName vhost) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -53,7 +54,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Creates a user or replaces password and tags. */
+    /** Creates a user, or replaces the password and tags. */
     record PutUser(UserDefinition user) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -61,7 +62,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a user with permissions, topic permissions and limits. */
+    /** Deletes a user together with their permissions, topic permissions and limits. */
     record DeleteUser(UserName user) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -69,7 +70,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Sets or, with a null value, clears one limit of a user. */
+    /** Sets one limit of a user, or clears it if the value is null. */
     record SetUserLimit(
             UserName user, String limit, @Nullable Long value) implements DefinitionChange {
         @Override
@@ -94,7 +95,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Restricts a user on one topic exchange of a vhost. */
+    /** Sets a user's topic permission for one exchange of a vhost. */
     record PutTopicPermission(TopicPermissionDefinition permission) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -102,7 +103,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Removes the restriction on one topic exchange, or with null on all exchanges of the vhost. */
+    /** Removes a user's topic permission for one exchange, or for all exchanges of the vhost if it is null. */
     record DeleteTopicPermission(
             UserName user, VhostName vhost, @Nullable String exchange) implements DefinitionChange {
         @Override
@@ -168,7 +169,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Creates or replaces a parameter of the cluster. Its value is a JSON value. */
+    /** Creates or replaces a global parameter. Its value is a JSON value. */
     record PutGlobalParameter(String name, Object value) implements DefinitionChange {
         public PutGlobalParameter {
             ReservedNames.rejectIfReserved(ReservedNames.isReservedGlobal(name), name);
@@ -180,7 +181,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a parameter of the cluster. */
+    /** Deletes a global parameter. */
     record DeleteGlobalParameter(String name) implements DefinitionChange {
         public DeleteGlobalParameter {
             ReservedNames.rejectIfReserved(ReservedNames.isReservedGlobal(name), name);
@@ -192,10 +193,10 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** A change of the {@link InternalState}. */
+    /** A change to the {@link InternalState}. */
     sealed interface Internal extends DefinitionChange {}
 
-    /** Switches a feature flag on. Only an operator of release 0.2.0 could switch one off. */
+    /** Enables a feature flag. Disabling one was only possible in release 0.2.0. */
     record SetFeatureFlag(String flag, boolean isEnabled) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -205,7 +206,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Records the release that a node runs, or with null forgets it. */
+    /** Records the release that a node runs, or removes the record if the release is null. */
     record SetRelease(String node, InternalState.@Nullable Release release) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -214,7 +215,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Starts or changes the migration, or with null ends it. */
+    /** Starts or updates the migration, or ends it if the value is null. */
     record SetMigration(@Nullable Migration migration) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -223,7 +224,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Replaces the settings of a vhost, or with null resets them. */
+    /** Replaces the settings of a vhost, or resets them if the value is null. */
     record SetVhostSettings(VhostName vhost, @Nullable VhostSettings settings) implements Internal {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -254,7 +255,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** A change that a replication link brings. It is refused after a promotion, of which the link may not know yet. */
+    /** A change from a replication link. It is refused after a promotion, which the link may not have seen yet. */
     record Replicated(VhostName vhost, DefinitionChange change) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -285,7 +286,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Adds a binding. Both ends must exist. */
+    /** Adds a binding. Its source and destination must exist. */
     record Bind(BindingDefinition binding) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -293,7 +294,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Removes a binding. Changes nothing if there is none. */
+    /** Removes a binding. Has no effect if it does not exist. */
     record Unbind(BindingDefinition binding) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -302,9 +303,9 @@ public sealed interface DefinitionChange {
     }
 
     /**
-     * Declares a queue; unchanged when one with these properties, and the same owner, exists.
+     * Declares a queue. Has no effect if one with the same properties and owner exists.
      *
-     * @param owner the connection of an exclusive queue, else null
+     * @param owner the connection that owns an exclusive queue; null for other queues
      */
     record DeclareQueue(QueueDefinition queue, @Nullable QueueOwner owner) implements DefinitionChange {
         public DeclareQueue {
@@ -328,8 +329,8 @@ public sealed interface DefinitionChange {
     }
 
     /**
-     * Deletes the queues and exchanges that were lost with their nodes. It skips those that do not exist. Nobody
-     * proposes this change alone: it is part of a larger command.
+     * Deletes the queues and exchanges that were lost with their nodes, skipping those that do not exist. This change
+     * is never proposed on its own, but as part of a larger command.
      */
     record DeleteLost(List<QueueName> queues, List<ExchangeName> exchanges) implements DefinitionChange {
         @Override

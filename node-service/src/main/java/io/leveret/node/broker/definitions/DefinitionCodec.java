@@ -23,10 +23,10 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes single definitions as their fields, in the order of the record. Changes and images both use it. */
+/** Encodes individual definitions as their fields, in declaration order. Used for both changes and images. */
 final class DefinitionCodec {
 
-    /** No user has an empty name. */
+    /** Marks a creator from an external backend. It is unambiguous, because no user has an empty name. */
     private static final String EXTERNAL_CREATOR_MARKER = "";
 
     private DefinitionCodec() {}
@@ -124,7 +124,7 @@ final class DefinitionCodec {
         }
     }
 
-    /** Format 1 did not store the creator. */
+    /** Reads a parameter in format 1, which did not store the creator. */
     static ParameterDefinition readParameterV1(RecordReader in) {
         return new ParameterDefinition(
                 new VhostName(in.getText()), in.getText(), in.getText(), readRequiredValue(in), null);

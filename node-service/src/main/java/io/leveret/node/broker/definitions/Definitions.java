@@ -4,55 +4,56 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The definitions of the cluster as this node knows them. Any thread. */
+/** This node's view of the cluster's definitions. Thread-safe. */
 public interface Definitions {
-    /** The author of changes that the cluster makes by itself, as events name it. */
+    /** The author that events report for changes that the cluster makes on its own. */
     String INTERNAL_AUTHOR = "rmq-internal";
 
-    /** The definitions that this node has applied. They may be older than those of other nodes. Never waits. */
+    /** Returns the definitions that this node has applied, which may lag behind other nodes. Never blocks. */
     DefinitionsImage image();
 
     /**
-     * The definitions of this node if they include every change that any node has acknowledged, and null if that is not certain.
-     * Routing must use these. Never waits. The defaults of this and the next two methods suit a single node.
+     * Returns this node's definitions if they are known to include every change that any node has acknowledged, and
+     * otherwise null. Routing must use this method. Never blocks. The default implementations of this and the next two
+     * methods are for a single node.
      */
     default @Nullable DefinitionsImage currentImage() {
         return image();
     }
 
-    /** Completes when {@link #currentImage} is worth calling again. Fails with {@link DefinitionsUnavailableException}. */
+    /** Completes when {@link #currentImage} can be retried, or fails with {@link DefinitionsUnavailableException}. */
     default CompletionStage<?> whenCurrent() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Completes when no node can route with older definitions than this node has now. {@link #submit} includes this step; a
-     * declaration that changes nothing needs it too. Fails with {@link DefinitionsUnavailableException}.
+     * Completes when no node can route with definitions older than this node's current ones. {@link #submit} includes
+     * this step, but a declaration that changes nothing needs it too. May fail with
+     * {@link DefinitionsUnavailableException}.
      */
     default CompletionStage<?> whenPropagated() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Proposes a change. The stage completes when the change is agreed and {@link #image} of this node contains its
-     * effect. It fails with {@link DefinitionsUnavailableException} when no answer came in time: the change may still
-     * happen.
+     * Proposes a change. The stage completes when the change is committed and visible in this node's {@link #image}. It
+     * fails with {@link DefinitionsUnavailableException} on a timeout, in which case the change may still be applied.
      *
-     * @param author who wants the change: a user, or the operator. Only events show it
+     * @param author the user or operator who requested the change; only used in events
      */
     CompletionStage<Outcome> submit(DefinitionChange change, String author);
 
-    /** Proposes a change that nobody has asked for. */
+    /** Submits a change as the internal user. */
     default CompletionStage<Outcome> submit(DefinitionChange change) {
         return submit(change, INTERNAL_AUTHOR);
     }
 
     /**
-     * Returns an image that contains every change that any node answered before this call. Use it once before telling a
-     * client that something does not exist.
+     * Returns an image that contains every change that any node acknowledged before this call. Call it once before
+     * reporting to a client that an object does not exist.
      */
     CompletionStage<DefinitionsImage> fetchLatest();
 
-    /** Adds a listener that gets every change from now on, in order. */
+    /** Adds a listener that receives all subsequent changes, in order. */
     void addListener(DefinitionsListener listener);
 }

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * What one change did, cascades included, in the order it was done. Within each list the order is that of the effects.
+ * The effects of one change, including cascading ones. Each list is in the order in which the effects occurred.
  *
- * @param isReload true after an image was installed as a whole: nothing is listed and everything may differ
- * @param policies vhosts whose policies or operator policies changed
- * @param access users who changed, or whose permissions or topic permissions changed
- * @param hasParameters vhost or global parameters, limits, or the internal state changed
+ * @param isReload true if a whole image was installed, in which case nothing is listed and anything may differ
+ * @param policies the vhosts whose policies or operator policies changed
+ * @param access the users that changed, or whose permissions or topic permissions changed
+ * @param hasParameters whether vhost or global parameters, limits, or the internal state changed
  */
 public record DefinitionsDelta(
         boolean isReload,

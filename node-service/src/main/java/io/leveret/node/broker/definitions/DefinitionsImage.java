@@ -28,8 +28,9 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * All definitions of the cluster at one moment. Immutable; a {@link DefinitionChange} makes the next one, which shares
- * what did not change. All views are sorted, so that equal images are walked in equal order on every node. Any thread.
+ * An immutable snapshot of all the cluster's definitions. A {@link DefinitionChange} produces the next image, which
+ * shares all unchanged data. All views are sorted, so that every node iterates over equal images in the same order.
+ * Thread-safe.
  */
 public final class DefinitionsImage {
     /** The key of the parameter that holds the cluster's name. */
@@ -100,7 +101,6 @@ public final class DefinitionsImage {
         return vhosts.get(name);
     }
 
-    /** All vhosts by name. */
     public SortedMap<VhostName, VhostDefinition> vhosts() {
         return vhosts;
     }
@@ -109,7 +109,7 @@ public final class DefinitionsImage {
         return users.get(name);
     }
 
-    /** Whether the user exists, and has this tag. */
+    /** Returns whether the creator has the tag. False if the creator is an internal user that no longer exists. */
     public boolean hasTag(Creator creator, String tag) {
         Creator.Grant grant = creator.grant();
         boolean isGranted = grant != null && grant.tags().contains(tag);
@@ -120,17 +120,16 @@ public final class DefinitionsImage {
         return user != null && (isGranted || user.tags().contains(tag));
     }
 
-    /** All users by name. */
     public SortedMap<UserName, UserDefinition> users() {
         return users;
     }
 
-    /** The limits max-connections and max-channels of a user, as far as they are set. */
+    /** Returns a user's max-connections and max-channels limits, if they are set. */
     public Map<String, Object> userLimits(UserName name) {
         return userLimits.getOrDefault(name, Map.of());
     }
 
-    /** The limits of all users that have any. */
+    /** Returns the limits of all users that have any. */
     public SortedMap<UserName, Map<String, Object>> userLimits() {
         return userLimits;
     }
@@ -139,7 +138,7 @@ public final class DefinitionsImage {
         return inVhost(permissions, vhost).get(user);
     }
 
-    /** The permissions of all users in a vhost. */
+    /** Returns the permissions of all users in a vhost. */
     public Collection<PermissionDefinition> permissions(VhostName vhost) {
         return inVhost(permissions, vhost).values();
     }
@@ -148,17 +147,15 @@ public final class DefinitionsImage {
         return inVhost(topicPermissions, vhost).get(new TopicKey(user, exchange));
     }
 
-    /** The topic permissions of all users in a vhost. */
+    /** Returns the topic permissions of all users in a vhost. */
     public Collection<TopicPermissionDefinition> topicPermissions(VhostName vhost) {
         return inVhost(topicPermissions, vhost).values();
     }
 
-    /** The policies of a vhost by name. */
     public SortedMap<String, PolicyDefinition> policies(VhostName vhost) {
         return inVhost(policies, vhost);
     }
 
-    /** The operator policies of a vhost by name. */
     public SortedMap<String, PolicyDefinition> operatorPolicies(VhostName vhost) {
         return inVhost(operatorPolicies, vhost);
     }
@@ -167,12 +164,12 @@ public final class DefinitionsImage {
         return inVhost(parameters, vhost).get(new ParameterKey(component, name));
     }
 
-    /** The parameters of a vhost, by component and name. */
+    /** Returns the parameters of a vhost, sorted by component and name. */
     public Collection<ParameterDefinition> parameters(VhostName vhost) {
         return inVhost(parameters, vhost).values();
     }
 
-    /** The parameters of the whole cluster. Values are JSON values. */
+    /** Returns the cluster-wide parameters, whose values are JSON values. */
     public SortedMap<String, Object> globalParameters() {
         return globalParameters;
     }
@@ -193,7 +190,7 @@ public final class DefinitionsImage {
         return replication(vhost).role();
     }
 
-    /** Empty if the cluster has none. */
+    /** Returns the cluster's name, or an empty string if it has none. */
     public String clusterName() {
         return String.valueOf(globalParameters().getOrDefault(CLUSTER_NAME, ""));
     }
@@ -202,7 +199,7 @@ public final class DefinitionsImage {
         return inVhost(exchanges, name.vhost()).get(name.value());
     }
 
-    /** The exchanges of a vhost by name, including the predeclared ones. */
+    /** Returns the exchanges of a vhost by name, including the predeclared ones. */
     public SortedMap<String, ExchangeDefinition> exchanges(VhostName vhost) {
         return inVhost(exchanges, vhost);
     }
@@ -212,42 +209,41 @@ public final class DefinitionsImage {
                 .get(name.value());
     }
 
-    /** The ordinary queues of a vhost by name. */
+    /** Returns the ordinary queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> queues(VhostName vhost) {
         return inVhost(queues, vhost);
     }
 
-    /** The internal queues of a vhost by name. */
+    /** Returns the internal queues of a vhost by name. */
     public SortedMap<String, QueueDefinition> internalQueues(VhostName vhost) {
         return inVhost(internalQueues, vhost);
     }
 
-    /** The queues of all kinds, for what concerns their replicas and policies. */
+    /** Returns both ordinary and internal queues, for callers that deal with replicas and policies. */
     public SortedMap<String, QueueDefinition> allQueues(VhostName vhost) {
         return inVhost(queues, vhost).plusAll(inVhost(internalQueues, vhost));
     }
 
-    /** The owner of an exclusive queue; null for other or unknown queues. */
+    /** Returns the owner of an exclusive queue, or null if the queue is not exclusive or does not exist. */
     public @Nullable QueueOwner owner(QueueName name) {
         return owners.get(name);
     }
 
-    /** All exclusive queues with their owners. */
     public SortedMap<QueueName, QueueOwner> owners() {
         return owners;
     }
 
-    /** The bindings with this exchange as source. The implicit bindings of the default exchange are not included. */
+    /** Returns the bindings whose source is this exchange, excluding the implicit ones of the default exchange. */
     public NavigableSet<BindingDefinition> bindingsFrom(ExchangeName source) {
         return bindingsBySource(source);
     }
 
-    /** The bindings with this queue as destination. */
+    /** Returns the bindings whose destination is this queue. */
     public Set<BindingDefinition> bindingsTo(QueueName queue) {
         return bindingsByDestination(new Target(queue.vhost(), Kind.QUEUE, queue.value()));
     }
 
-    /** The bindings with this exchange as destination. */
+    /** Returns the bindings whose destination is this exchange. */
     public Set<BindingDefinition> bindingsTo(ExchangeName exchange) {
         return bindingsByDestination(Target.of(exchange));
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-/** Gets each change of the definitions once and in order, on one thread that must not be blocked. */
+/** Receives each definition change exactly once and in order, on a single thread that must not be blocked. */
 @FunctionalInterface
 public interface DefinitionsListener {
     /**

@@ -1,8 +1,8 @@
 package io.leveret.node.broker.definitions;
 
 /**
- * The cluster did not agree on a change in time. It may still do so later. This is no bug, so the caller reports it to
- * its client.
+ * Thrown when the cluster has not committed a change in time, although it may still do so. This is an operational
+ * failure, which the caller reports to its client.
  */
 public final class DefinitionsUnavailableException extends RuntimeException {
     public DefinitionsUnavailableException(String reason) {

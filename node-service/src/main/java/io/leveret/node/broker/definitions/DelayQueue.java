@@ -8,15 +8,14 @@ import io.leveret.model.definition.QueueKind;
 import java.util.Map;
 
 /**
- * The queue in which the messages of a delayed-message exchange wait. Each such exchange has one. When the time of a
- * message has come, the queue dead-letters it to the exchange, which then routes it. The queue lives as long as the
- * exchange.
+ * The internal queue that holds the messages of a delayed-message exchange. Each such exchange has one, with the same
+ * lifetime. When a message is due, the queue dead-letters it to the exchange, which then routes it.
  */
 public final class DelayQueue {
     /** The exchange type. */
     public static final String TYPE = "x-delayed-message";
 
-    /** Release 0.3.0 tells a delay queue by this argument, so the queue has it, and no client may give it. */
+    /** The argument by which release 0.3.0 recognises a delay queue. The broker sets it, and clients may not. */
     public static final String MARKER_ARGUMENT = "x-leveret-delays";
 
     private static final String PREFIX = QueueKind.DELAY_PREFIX;
@@ -27,18 +26,18 @@ public final class DelayQueue {
         return exchange.type().equals(TYPE);
     }
 
-    /** @throws IllegalArgumentException if the name of the exchange is too long for a queue with this prefix */
+    /** @throws IllegalArgumentException if the exchange name is too long once the queue prefix is added */
     public static QueueName nameFor(ExchangeName exchange) {
         return new QueueName(exchange.vhost(), PREFIX + exchange.value());
     }
 
-    /** The exchange whose messages would wait in a queue of this name; the default exchange for other names. */
+    /** Returns the exchange that a delay queue belongs to, or the default exchange for any other queue name. */
     static ExchangeName exchangeOf(QueueName queue) {
         String name = queue.value();
         return new ExchangeName(queue.vhost(), name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : "");
     }
 
-    /** The queue for an exchange. It is replicated as a quorum queue, so that delays survive a lost node. */
+    /** Returns the delay queue of an exchange. It is a quorum queue, so that its messages survive a node loss. */
     public static QueueDefinition of(ExchangeDefinition exchange) {
         return new QueueDefinition(
                 nameFor(exchange.name()),
@@ -58,7 +57,7 @@ public final class DelayQueue {
         return queue.kind() == QueueKind.DELAY;
     }
 
-    /** Whether release 0.3.0 takes the queue for a delay queue. It let clients declare any queue with the mark. */
+    /** Returns whether release 0.3.0 treats this as a delay queue. That release let clients set the marker. */
     static boolean hasMarker(QueueDefinition queue) {
         return Boolean.TRUE.equals(queue.arguments().get(MARKER_ARGUMENT));
     }

@@ -7,13 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policy and the operator policy that apply to one queue or exchange, merged key by key. Only one of each ever
+ * The policy and the operator policy that apply to one queue or exchange, merged key by key. At most one of each
  * applies.
  *
  * @param policy the name of the policy, or null
  * @param operatorPolicy the name of the operator policy, or null
  * @param definition the merged keys, sorted
- * @param mirroring what the ha-* keys ask for, or null without a (known) ha-mode
+ * @param mirroring the mirroring that the ha-* keys specify, or null if ha-mode is absent or unknown
  */
 public record EffectivePolicy(
         @Nullable String policy,
@@ -39,7 +39,7 @@ public record EffectivePolicy(
                 MirroringPolicy.of(merged));
     }
 
-    /** A string of the policy, such as {@code overflow}; null if it is missing. */
+    /** Returns the string value of a key such as {@code overflow}, or null if it is absent. */
     public @Nullable String stringValue(String key) {
         return definition.get(key) instanceof String text ? text : null;
     }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a repeated declaration with the existing object. Only arguments that change behaviour count. Numbers are
- * equal if their values are, whatever their width.
+ * Compares a redeclaration with the existing object. Only arguments that affect behaviour are compared, and integers
+ * are compared by value regardless of their width.
  */
 public final class EquivalenceCheck {
     private static final String QUEUE_TYPE = "x-queue-type";
@@ -61,12 +61,12 @@ public final class EquivalenceCheck {
 
     private EquivalenceCheck() {}
 
-    /** The arguments that only other types of queues have. */
+    /** Returns the arguments that only apply to other queue types. */
     public static Set<String> inapplicableArguments(boolean isQuorum) {
         return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
     }
 
-    /** The first difference as the text of a 406 error; null if the declaration fits. The owner is not compared. */
+    /** Returns the first difference as the text of a 406 error, or null if there is none. The owner is not compared. */
     public static @Nullable String findDifference(QueueDefinition current, QueueDefinition requested) {
         String objectSuffix = " for queue " + current.name();
         String difference = compareFlag("durable", objectSuffix, current.isDurable(), requested.isDurable());
@@ -82,7 +82,7 @@ public final class EquivalenceCheck {
         return difference;
     }
 
-    /** The first difference as the text of a 406 error; null if the declaration fits. */
+    /** Returns the first difference as the text of a 406 error, or null if there is none. */
     public static @Nullable String findDifference(ExchangeDefinition current, ExchangeDefinition requested) {
         String objectSuffix = " for exchange " + current.name();
         if (!current.type().equals(requested.type())) {
@@ -131,7 +131,10 @@ public final class EquivalenceCheck {
                 : "the value '" + format(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
     }
 
-    /** The metadata keep a refusal, so its text has nothing that differs between nodes: no address and no time zone. */
+    /**
+     * Formats a value. Refusals are stored in the metadata, so the result must be the same on all nodes: it contains no
+     * object address or time zone.
+     */
     private static String format(@Nullable Object value) {
         if (value instanceof byte[] bytes) {
             return new String(bytes, StandardCharsets.UTF_8);

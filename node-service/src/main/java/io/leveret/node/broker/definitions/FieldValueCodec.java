@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a value of a field table or of JSON as a tag, followed by the value. The keys of tables are sorted, so that
- * equal tables have equal bytes. Nesting is bounded, because the reader is recursive.
+ * Encodes a field table or JSON value as a tag followed by the value. Table keys are sorted, so that equal tables have
+ * equal bytes. Nesting is bounded, because the reader is recursive.
  */
 final class FieldValueCodec {
     /**
-     * The maximum depth. A table inside a table takes two levels, so clients can use every depth that {@link
-     * FieldTableCodec} allows. The same holds for JSON from the control API.
+     * Maximum nesting depth. A nested table takes two levels, so this covers every depth that {@link FieldTableCodec}
+     * allows for clients, and JSON from the control API.
      */
     private static final int MAX_NESTING = 2 * FieldTableCodec.MAX_DEPTH + 2;
 
@@ -187,12 +187,12 @@ final class FieldValueCodec {
         return Collections.unmodifiableList(list);
     }
 
-    @SuppressWarnings("NullAway") // a field may have no value, and the type of the map cannot express this
+    @SuppressWarnings("NullAway") // a field value may be null, which the map's type cannot express
     private static void putNullable(Map<String, Object> table, String key, @Nullable Object value) {
         table.put(key, value);
     }
 
-    @SuppressWarnings("NullAway") // a field may have no value
+    @SuppressWarnings("NullAway") // a field value may be null
     private static void addNullable(List<Object> list, @Nullable Object value) {
         list.add(value);
     }

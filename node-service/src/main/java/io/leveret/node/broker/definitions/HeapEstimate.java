@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the heap that names, arguments and JSON values take. Equal values have equal estimates. Pure. */
+/** Estimates the heap usage of names, arguments and JSON values. Equal values have equal estimates. Deterministic. */
 public final class HeapEstimate {
     private static final int OBJECT_BYTES = 48;
 
     private HeapEstimate() {}
 
-    /** @param value of a field table or of JSON, whose readers limit the depth */
+    /** @param value a field table or JSON value, whose depth was limited when it was parsed */
     public static long of(@Nullable Object value) {
         long bytes = OBJECT_BYTES;
         if (value instanceof String text) {

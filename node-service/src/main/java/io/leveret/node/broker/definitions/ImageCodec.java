@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.pcollections.TreePMap;
 
 /**
- * Encodes all definitions: for each kind, their number and a list. Equal images have equal bytes. The snapshot around
- * them has a checksum, so an image has none.
+ * Encodes all definitions, as a count and a list for each kind. Equal images have equal bytes. The enclosing snapshot
+ * has a checksum, so an image has none.
  */
 public final class ImageCodec {
     private static final int VERSION = 1;
@@ -62,7 +62,7 @@ public final class ImageCodec {
         return read(in, DefinitionCodec::readParameter);
     }
 
-    /** The same for an image that release 0.1.0 has written. */
+    /** Reads an image that was written by release 0.1.0. */
     public static DefinitionsImage readV1(RecordReader in) {
         return read(in, DefinitionCodec::readParameterV1);
     }

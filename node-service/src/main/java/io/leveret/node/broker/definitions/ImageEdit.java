@@ -30,8 +30,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Builds the next image from an image, and the delta between them. One thread. The methods keep the image consistent:
- * indexes agree, and nothing refers to a deleted object. The change checks whether a client may do it.
+ * Builds the next image from the current one, and records the delta. Its methods keep the image consistent: the indexes
+ * agree, and nothing refers to a deleted object. Whether an edit is allowed is checked by the change. Not thread-safe.
  */
 final class ImageEdit {
     TreePMap<VhostName, VhostDefinition> vhosts = TreePMap.empty();
@@ -59,7 +59,7 @@ final class ImageEdit {
     private final List<QueueDefinition> queuesDeleted = new ArrayList<>();
     private final List<BindingDefinition> bindingsAdded = new ArrayList<>();
     private final List<BindingDefinition> bindingsRemoved = new ArrayList<>();
-    /** Auto-delete exchanges that have lost their last binding. A chain of them can be deeper than any stack. */
+    /** Auto-delete exchanges that lost their last binding. Queued, because recursion could overflow the stack. */
     private final Deque<ExchangeName> unboundExchanges = new ArrayDeque<>();
 
     final Set<VhostName> policiesChanged = new LinkedHashSet<>();
@@ -114,7 +114,7 @@ final class ImageEdit {
         PredeclaredExchanges.of(vhost.name()).forEach(this::addExchange);
     }
 
-    /** Adds the predeclared exchanges that vhosts lack, because an earlier version has created them. */
+    /** Adds the predeclared exchanges that are missing from vhosts created by an earlier version. */
     void addMissingPredeclaredExchanges() {
         for (VhostName vhost : vhosts.keySet()) {
             PredeclaredExchanges.of(vhost).stream()
@@ -128,7 +128,7 @@ final class ImageEdit {
                 .plusAll(inVhost(internalQueues, name))
                 .values()
                 .forEach(queue -> deleteQueue(queue.name()));
-        // The deletion of an earlier exchange may have deleted this one, too.
+        // An earlier deletion may already have cascaded to this exchange.
         for (ExchangeDefinition exchange :
                 DefinitionsImage.inVhost(exchanges, name).values()) {
             deleteExchange(exchange.name());
@@ -173,7 +173,7 @@ final class ImageEdit {
         return queuesOfSameKind(name.vhost(), name.value()).get(name.value());
     }
 
-    /** The ordinary or the internal queues of a vhost, as the name says. */
+    /** Returns the vhost's internal or ordinary queues, depending on the kind of the given name. */
     private TreePMap<String, QueueDefinition> queuesOfSameKind(VhostName vhost, String name) {
         return inVhost(QueueKind.of(name).isInternal() ? internalQueues : queues, vhost);
     }

@@ -7,14 +7,14 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * What the broker keeps for itself. Only the changes of {@link DefinitionChange.Internal} edit it. No list, export or event of
- * parameters has it. Immutable; any thread.
+ * The broker's own state within the definitions. It is only modified by {@link DefinitionChange.Internal} changes, and
+ * never appears in listings, exports or events of parameters. Immutable.
  *
- * @param featureFlags those that are on, also if this release does not know them
- * @param releases what each node has announced, by the name of the node
- * @param migration null when none is under way
- * @param vhostSettings of the vhosts for which any were ever set
- * @param replications of the vhosts that belong to a pair of an active and a passive cluster
+ * @param featureFlags the enabled flags, including those that are unknown to this release
+ * @param releases the release that each node has announced, by node name
+ * @param migration null if no migration is in progress
+ * @param vhostSettings the settings of the vhosts for which any were ever set
+ * @param replications the state of the vhosts that belong to a pair of an active and a passive cluster
  */
 public record InternalState(
         TreePSet<String> featureFlags,
@@ -25,7 +25,7 @@ public record InternalState(
     static final InternalState EMPTY =
             new InternalState(TreePSet.empty(), TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
-    /** The release that a node runs in one boot, the feature flags that it knows, and its zone, if it has one. */
+    /** The release that a node runs in one boot, the feature flags that it supports, and its zone, if any. */
     public record Release(
             String version,
             long boot,

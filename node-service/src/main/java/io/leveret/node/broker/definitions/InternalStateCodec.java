@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between {@link InternalState} and its stored form: parameters with {@link ReservedNames}. Every release can
- * apply and store those, which feature flags need, because no flag can guard their own form. Reading never fails, since
- * older releases let users store any value under these names.
+ * apply and store parameters. Feature flags depend on that, because no flag can guard the format of the flags
+ * themselves. Reading never fails, since older releases let users store any value under these names.
  */
 final class InternalStateCodec {
     private static final String TRACING = "tracing";
@@ -51,7 +51,7 @@ final class InternalStateCodec {
 
     private InternalStateCodec() {}
 
-    /** The change that a stored parameter stands for. */
+    /** Returns the change that a stored parameter represents. */
     static DefinitionChange decodePut(ParameterDefinition stored) {
         if (ReservedNames.isReserved(stored.component(), stored.name())
                 && stored.name().equals(ReservedNames.REPLICATION)) {
@@ -68,7 +68,7 @@ final class InternalStateCodec {
                 : new DeleteParameter(vhost, component, name);
     }
 
-    /** The change that a stored global parameter stands for. @param value null for its deletion */
+    /** Returns the change that a stored global parameter represents. A null value means a deletion. */
     static DefinitionChange decodeGlobal(String name, @Nullable Object value) {
         if (name.startsWith(ReservedNames.FLAG_PREFIX)) {
             return new SetFeatureFlag(name.substring(ReservedNames.FLAG_PREFIX.length()), value != null);
@@ -81,7 +81,7 @@ final class InternalStateCodec {
         return value == null ? new DeleteGlobalParameter(name) : new PutGlobalParameter(name, value);
     }
 
-    /** A global parameter as it is stored. @param value null for its deletion */
+    /** The stored form of a global parameter. A null value means a deletion. */
     record StoredGlobal(String name, @Nullable Object value) {}
 
     static StoredGlobal encode(SetFeatureFlag change) {
@@ -217,7 +217,7 @@ final class InternalStateCodec {
         return value.get(key) instanceof Number number ? number.longValue() : 0;
     }
 
-    /** The global parameters of an image as they are stored, by name. */
+    /** Returns the stored form of an image's global parameters, sorted by name. */
     static Collection<StoredGlobal> storedGlobals(DefinitionsImage image) {
         InternalState state = image.internal();
         List<StoredGlobal> result = new ArrayList<>();
@@ -231,7 +231,7 @@ final class InternalStateCodec {
         return result;
     }
 
-    /** The parameters of all vhosts as they are stored, by vhost, component and name. */
+    /** Returns the stored form of all vhost parameters, sorted by vhost, component and name. */
     static Collection<ParameterDefinition> storedParameters(DefinitionsImage image) {
         List<ParameterDefinition> result = new ArrayList<>();
         image.vhosts().keySet().forEach(vhost -> result.addAll(image.parameters(vhost)));
@@ -277,7 +277,7 @@ final class InternalStateCodec {
                         : null);
     }
 
-    /** A migration takes only a tag, so there are no scopes. */
+    /** A migration only requires a tag, so its grant has no scopes. */
     private static Creator.@Nullable Grant decodeGrant(Map<?, ?> migration) {
         return migration.get(AUTHOR_BACKEND) instanceof String backend
                 ? new Creator.Grant(backend, stringListField(migration, AUTHOR_TAGS), List.of())

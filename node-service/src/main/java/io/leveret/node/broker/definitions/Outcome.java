@@ -13,14 +13,14 @@ public record Outcome(Kind kind, @Nullable Refusal refusal) {
     public enum Kind {
         CREATED,
         UPDATED,
-        /** The image already was as requested. */
+        /** The image was already in the requested state. */
         UNCHANGED,
         DELETED,
-        /** The change was refused, and the image is not as requested. */
+        /** The change was refused, and the image is not in the requested state. */
         REFUSED
     }
 
-    /** Why a change was refused. The reason is a sentence for the client, without the reply code's name. */
+    /** The cause of a refusal. The reason is a message for the client, without the reply code's name. */
     public record Refusal(RefusalKind kind, String reason) {}
 
     /** The kind of a refusal. Each protocol translates it into its own codes. */
@@ -31,11 +31,10 @@ public record Outcome(Kind kind, @Nullable Refusal refusal) {
         RESOURCE_LOCKED,
         /** The command was based on an outdated image. The proposer must plan it again. */
         STALE,
-        /** No node can hold the queue now. */
+        /** No node is currently able to host the queue. */
         UNAVAILABLE
     }
 
-    /** A refusal of the given kind. */
     public static Outcome refused(RefusalKind kind, String reason) {
         return new Outcome(Kind.REFUSED, new Refusal(kind, reason));
     }

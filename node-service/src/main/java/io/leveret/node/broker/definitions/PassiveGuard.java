@@ -9,11 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses changes that a replication link would undo. It decides before the proposal. Pure. */
+/** Refuses changes that a replication link would undo, before they are proposed. Deterministic. */
 public final class PassiveGuard {
     private PassiveGuard() {}
 
-    /** Why the change must be made in the active cluster; null if it may be made here. */
+    /** Returns the reason why the change must be made in the active cluster, or null if it is allowed in this one. */
     public static @Nullable String refusalReason(DefinitionChange change, DefinitionsImage before) {
         List<VhostName> passiveVhosts = before.internal.replications().keySet().stream()
                 .filter(vhost -> before.role(vhost) == VhostReplicationState.Role.PASSIVE)
@@ -48,7 +48,7 @@ public final class PassiveGuard {
                 image -> image.queues,
                 image -> image.internalQueues,
                 image -> image.internal.vhostSettings());
-        // An image shares what did not change.
+        // Compare by identity, since an image shares its unchanged data with the previous one.
         return accessors.stream()
                         .anyMatch(accessor -> accessor.apply(before).get(vhost)
                                 != accessor.apply(applied.image()).get(vhost))
@@ -56,7 +56,10 @@ public final class PassiveGuard {
                         .anyMatch(binding -> binding.source().vhost().equals(vhost));
     }
 
-    /** A user who also works in an active vhost of this cluster can be changed here, except for the passive vhost. */
+    /**
+     * Returns whether the link would undo a change to a replicated user. A user who also has permissions in an active
+     * vhost of this cluster may be changed, except for the permissions in the passive vhost.
+     */
     private static boolean wouldBeUndone(
             UserName user, VhostName vhost, DefinitionsImage before, DefinitionsImage after) {
         if (!before.replication(vhost).users().contains(user.value())) {

@@ -7,11 +7,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out why a stored policy does not do what it says. It stays stored, and other policies are not affected. Pure. */
+/**
+ * Diagnoses why a stored policy does not work as written. Such a policy is retained, and does not affect others.
+ * Deterministic.
+ */
 public final class PolicyDiagnostics {
     private PolicyDiagnostics() {}
 
-    /** A sentence for the operator; null when nothing is wrong. For a pattern with look-around, it reads all names. */
+    /** Returns a message for the operator, or null if the policy works. Scans all names for a look-around pattern. */
     public static @Nullable String diagnose(PolicyDefinition policy, DefinitionsImage image) {
         BoundedPattern pattern;
         try {
@@ -35,7 +38,7 @@ public final class PolicyDiagnostics {
                 .orElse(null);
     }
 
-    /** @throws IllegalArgumentException with the reason, when this release cannot use the policy at all */
+    /** @throws IllegalArgumentException with the reason, if this release cannot use the policy at all */
     static BoundedPattern compilePattern(PolicyDefinition policy) {
         try {
             return BoundedPattern.compile(policy.pattern());

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** How the policies, or the operator policies, of a vhost have changed. A replaced one is in both lists. Pure. */
+/** The changes to a vhost's policies or operator policies. A replaced policy is in both lists. Deterministic. */
 record PolicyDifference(List<PolicyDefinition> removed, List<PolicyDefinition> added) {
     static PolicyDifference between(
             SortedMap<String, PolicyDefinition> before, SortedMap<String, PolicyDefinition> after) {

@@ -24,12 +24,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the policies that apply to the queues and exchanges of one vhost. Any thread; patterns are compiled once, so
- * keep a matcher for as long as the vhost's policies stay as they are. Of several policies that match, the one with the
- * highest priority applies; of equal ones, the one whose name sorts first by code point.
+ * Finds the policies that apply to the queues and exchanges of one vhost. If several match, the highest priority wins,
+ * and ties go to the name that sorts first by code point. Patterns are compiled once, so reuse a matcher until the
+ * vhost's policies change. Thread-safe.
  */
 public final class PolicyMatcher {
-    /** The order in which policies that match the same object win. */
+    /** Orders the policies that match the same object, with the winner first. */
     public static final Comparator<PolicyDefinition> PRECEDENCE_ORDER = Comparator.comparingInt(
                     PolicyDefinition::priority)
             .reversed()
@@ -39,7 +39,7 @@ public final class PolicyMatcher {
     private final List<CompiledPolicy> policies;
     private final List<CompiledPolicy> operatorPolicies;
 
-    /** The merged policies, by their names. All queues with the same two share one. */
+    /** Merged policies, keyed by both names, so that all queues with the same combination share one instance. */
     private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
 
     private record PolicyNames(
@@ -48,13 +48,13 @@ public final class PolicyMatcher {
     /**
      * Compiles the policies of one vhost.
      *
-     * @param policies those that cannot be used match nothing: see {@link PolicyDiagnostics}
+     * @param policies the policies, of which unusable ones match nothing: see {@link PolicyDiagnostics}
      */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
         this(policies, operatorPolicies, warning -> {});
     }
 
-    /** @param warnings hears once of each policy whose pattern is too costly for a name */
+    /** @param warnings called once for each policy whose pattern is too expensive to evaluate for a name */
     PolicyMatcher(
             Collection<PolicyDefinition> policies,
             Collection<PolicyDefinition> operatorPolicies,
@@ -69,7 +69,7 @@ public final class PolicyMatcher {
         this.operatorPolicies = operatorPolicies;
     }
 
-    /** The matcher after a change. Only the added policies are compiled. */
+    /** Returns a matcher with the given changes applied. Only the added policies are compiled. */
     PolicyMatcher withChanges(PolicyDifference policyChanges, PolicyDifference operatorPolicyChanges) {
         return new PolicyMatcher(
                 warnings,
@@ -78,7 +78,7 @@ public final class PolicyMatcher {
                         withRemoved(operatorPolicies, operatorPolicyChanges.removed()), operatorPolicyChanges.added()));
     }
 
-    /** The queues of a vhost whose policy may differ between two images: those that a changed policy matches or matched. */
+    /** Returns the queues that a changed policy matches or used to match, and whose policy may thus differ. */
     public static List<QueueDefinition> affectedQueues(
             DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
         List<PolicyDefinition> changed = new ArrayList<>();
@@ -95,15 +95,15 @@ public final class PolicyMatcher {
     }
 
     /**
-     * The policy for a queue. For exclusive queues and quorum queues, keys that begin with ha- have no effect: see {@link
-     * EffectivePolicy#mirroring}.
+     * Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues: see
+     * {@link EffectivePolicy#mirroring}.
      */
     public EffectivePolicy forQueue(QueueDefinition queue) {
         if (DelayQueue.isDelayQueue(queue) && DelayQueue.hasMarker(queue)) {
-            // A limit for ordinary queues would end delays early.
+            // Delay queues ignore policies, because a limit meant for ordinary queues would release messages early.
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
-        // The mirroring decides who leads next, so it must be the same in all releases that apply the log.
+        // Mirroring determines the next leader, so every release that applies the log must compute the same.
         if (queue.isQuorum() || DelayQueue.hasMarker(queue)) {
             EffectivePolicy effective = resolve(
                     queue.name().value(),
@@ -120,17 +120,16 @@ public final class PolicyMatcher {
                 : effective;
     }
 
-    /** The policy for a queue of this name that is not exclusive. */
+    /** Returns the policy for a non-exclusive classic queue with this name. */
     public EffectivePolicy forQueue(String queue) {
         return resolve(queue, CompiledPolicy::isForClassicQueues);
     }
 
-    /** The policy for an exchange. */
     public EffectivePolicy forExchange(String exchange) {
         return resolve(exchange, compiled -> compiled.policy.applyTo().coversExchanges());
     }
 
-    /** All policies that match a queue. The first one applies. */
+    /** Returns all policies that match a queue. The first one applies. */
     public List<PolicyDefinition> matchingPolicies(QueueDefinition queue) {
         if (DelayQueue.isDelayQueue(queue)) {
             return List.of();
@@ -145,7 +144,7 @@ public final class PolicyMatcher {
         return matching;
     }
 
-    /** Whether a policy applies to the classic queues that its pattern matches. */
+    /** Returns whether a policy applies to the classic queues that its pattern matches. */
     public static boolean isForClassicQueues(PolicyDefinition policy) {
         return policy.applyTo().coversClassicQueues()
                 && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
@@ -201,19 +200,18 @@ public final class PolicyMatcher {
                         compiledPolicies, compiled, Comparator.comparing(CompiledPolicy::policy, PRECEDENCE_ORDER));
                 compiledPolicies.add(index < 0 ? -index - 1 : index, compiled);
             } catch (IllegalArgumentException e) {
-                // Another version has accepted the policy.
+                // Skip a policy that another version accepted, but that this one cannot compile.
                 continue;
             }
         }
         return compiledPolicies;
     }
 
-    /** UTF-8 sorts by code point, UTF-16 does not. */
+    /** Compares the UTF-8 bytes, which sort by code point, unlike UTF-16. */
     private static int compareByCodePoint(String a, String b) {
         return Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A policy with its compiled pattern. */
     private record CompiledPolicy(
             PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues, AtomicBoolean hasWarned) {
         boolean isForQuorumQueues() {

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compiled policies. Each is compiled once, until it changes. Any thread. Bound: one entry for each vhost with policies,
- * and as many again for deleted ones.
+ * Caches a {@link PolicyMatcher} per vhost, so that each policy is compiled only once. Thread-safe. Bound: one entry
+ * for each vhost with policies, and as many again for deleted vhosts.
  */
 public final class PolicyMatcherCache {
     private final Map<VhostName, CacheEntry> byVhost = new ConcurrentHashMap<>();
@@ -27,7 +27,7 @@ public final class PolicyMatcherCache {
         this(warning -> {});
     }
 
-    /** @param warnings hears of policies whose pattern is too costly for a name, once for each of them */
+    /** @param warnings called once for each policy whose pattern is too expensive to evaluate for a name */
     public PolicyMatcherCache(Consumer<String> warnings) {
         this.emptyEntry = new CacheEntry(
                 Collections.emptySortedMap(),
@@ -40,18 +40,18 @@ public final class PolicyMatcherCache {
             SortedMap<String, PolicyDefinition> operatorPolicies,
             PolicyMatcher matcher) {}
 
-    /** The policy for a queue of this image. */
+    /** Returns the effective policy of a queue in the given image. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
         return matcher(image, queue.name().vhost()).forQueue(queue);
     }
 
-    /** Null if the queue is not mirrored, or is not in this image. */
+    /** Returns a queue's mirroring policy, or null if it is not mirrored or not in the image. */
     public @Nullable MirroringPolicy mirroring(DefinitionsImage image, QueueName name) {
         QueueDefinition queue = image.queue(name);
         return queue == null ? null : forQueue(image, queue).mirroring();
     }
 
-    /** The policy for an exchange of this image. */
+    /** Returns the effective policy of an exchange in the given image. */
     public EffectivePolicy forExchange(DefinitionsImage image, ExchangeName exchange) {
         return matcher(image, exchange.vhost()).forExchange(exchange.value());
     }
@@ -78,7 +78,7 @@ public final class PolicyMatcherCache {
         return matcher;
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share unchanged parts
+    @SuppressWarnings("ReferenceEquality") // images share unchanged data
     private static boolean isSame(SortedMap<String, PolicyDefinition> a, SortedMap<String, PolicyDefinition> b) {
         return a == b || (a.isEmpty() && b.isEmpty());
     }

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** The exchanges that exist in every vhost, or in the default one, and cannot be deleted. */
 public final class PredeclaredExchanges {
-    /** Gets the events of the whole cluster. Only the default vhost has it. */
+    /** The exchange that receives the events of the whole cluster. It only exists in the default vhost. */
     public static final ExchangeName EVENTS = new ExchangeName(new VhostName("/"), "amq.rabbitmq.event");
 
     private static final String RESERVED_PREFIX = "amq.";

@@ -6,7 +6,7 @@ import io.leveret.model.NodeName;
  * The connection that an exclusive queue belongs to.
  *
  * @param boot the boot of the connection's node
- * @param connection a number never used twice within that boot
+ * @param connection a number that is unique within that boot
  */
 public record QueueOwner(NodeName node, long boot, long connection) {
     /** Parses an owner of the form {@code <node name>/<boot>/<number>}. */

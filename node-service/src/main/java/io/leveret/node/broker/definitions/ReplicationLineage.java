@@ -5,13 +5,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Identifies the history of a replicated vhost: see docs/internals/replication.md, "Marks". A follower leaves a mark in the
- * metadata of the active cluster before it copies from a new leader. A cluster that lacks the mark has gone back. Pure.
+ * Identifies the history of a replicated vhost: see docs/internals/replication.md, "Marks". A follower records a mark
+ * in the active cluster's metadata before it copies from a new leader. If a cluster lacks that mark, its metadata has
+ * been rolled back. Deterministic.
  *
- * @param follower the random name under which this cluster marks; empty before its first mark
- * @param mark its last one; 0 for none. It outlasts a promotion, for the failback
- * @param checkedIndex up to this index of the active cluster's metadata, the copy has dealt with all deletions and losses
- * @param isPromoted an operator has made this vhost active, rather than a switchover
+ * @param follower the random name under which this cluster records marks; empty before its first mark
+ * @param mark this cluster's last mark, or 0 for none. It is retained after a promotion, for the failback.
+ * @param checkedIndex the index in the active cluster's metadata up to which all deletions and losses have been
+ *     processed
+ * @param isPromoted whether this vhost became active through an operator's promotion rather than a switchover
  * @param marks the last mark of each follower of this cluster
  */
 public record ReplicationLineage(
@@ -20,17 +22,17 @@ public record ReplicationLineage(
 
     private static final int MAX_FOLLOWERS = 16;
 
-    /** The last mark that this cluster has of a follower; 0 for none. */
+    /** Returns the last mark that the given follower has recorded in this cluster, or 0 for none. */
     public long markOf(String followerName) {
         return marks.getOrDefault(followerName, 0L);
     }
 
-    /** Whether this has all that the other cluster has copied from it. */
+    /** Returns whether this history contains everything that the other cluster has copied from it. */
     public boolean includes(ReplicationLineage followerLineage) {
         return markOf(followerLineage.follower) >= followerLineage.mark;
     }
 
-    /** Takes the mark of a follower. The one that has been silent longest makes room. */
+    /** Returns a copy with a follower's new mark. Above the follower limit, the lowest mark is evicted. */
     public ReplicationLineage withFollowerMark(String followerName, long newMark) {
         Map<String, Long> updatedMarks = new HashMap<>(marks);
         updatedMarks.put(followerName, newMark);
@@ -52,7 +54,10 @@ public record ReplicationLineage(
         return new ReplicationLineage(follower, mark, checkedIndex, true, marks);
     }
 
-    /** For a vhost that begins to copy another history. It takes a new name, because the former history has marks of the old one. */
+    /**
+     * Returns the state for a vhost that starts copying another history. It gets a new follower name, because the
+     * previous history holds marks under the old one.
+     */
     public ReplicationLineage withoutMark() {
         return new ReplicationLineage("", 0, 0, false, marks);
     }

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.definitions;
 
-/** The names under which {@link InternalState} is encoded. A change of a parameter with such a name cannot be constructed. */
+/** The parameter names under which {@link InternalState} is stored. Ordinary parameter changes reject them. */
 public final class ReservedNames {
     static final String FLAG_PREFIX = "leveret-feature:";
     static final String RELEASE_PREFIX = "leveret-release:";
@@ -12,7 +12,7 @@ public final class ReservedNames {
 
     private ReservedNames() {}
 
-    /** Whether no global parameter can have this name. */
+    /** Returns whether the name is reserved, so that no global parameter may use it. */
     public static boolean isReservedGlobal(String name) {
         return name.equals(MIGRATION) || name.startsWith(FLAG_PREFIX) || name.startsWith(RELEASE_PREFIX);
     }

@@ -12,7 +12,7 @@ import io.leveret.node.broker.definitions.Outcome.RefusalKind;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of changes to policies, parameters and the internal state. */
+/** Validates and applies changes to policies, parameters and the internal state. */
 final class SettingRules {
     private SettingRules() {}
 
@@ -105,7 +105,7 @@ final class SettingRules {
         return Outcome.DELETED;
     }
 
-    /** Replaces one part of the internal state, with the outcome that older releases have for its stored form. */
+    /** Replaces one internal value, with the same outcome that older releases compute for its stored form. */
     static <T> Outcome setInternal(ImageEdit edit, @Nullable T current, @Nullable T desired, InternalState newState) {
         if (Objects.equals(current, desired)) {
             return desired == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of changes to exchanges, queues and bindings. */
+/** Validates and applies changes to exchanges, queues and bindings. */
 final class TopologyRules {
     private static final ParameterKey VHOST_LIMITS = new ParameterKey("vhost-limits", "limits");
 
@@ -111,7 +111,7 @@ final class TopologyRules {
         return Outcome.CREATED;
     }
 
-    /** Release 0.3.0 counts internal queues, too. The flag marks the entry of the log from which no node does. */
+    /** Release 0.3.0 also counts internal queues. All nodes exclude them once the feature flag is in the log. */
     private static boolean isOverLimit(ImageEdit edit, QueueDefinition queue, long limit) {
         VhostName vhost = queue.name().vhost();
         int ordinaryCount = inVhost(edit.queues, vhost).size();
@@ -151,7 +151,7 @@ final class TopologyRules {
                 : exchangeNotFound(new ExchangeName(target.vhost(), target.name()));
     }
 
-    /** The number of queues that a vhost may have; negative: no limit. */
+    /** Returns the vhost's queue limit, or a negative number if there is none. */
     private static long maxQueues(ImageEdit edit, VhostName vhost) {
         ParameterDefinition limits = inVhost(edit.parameters, vhost).get(VHOST_LIMITS);
         if (limits != null && limits.value() instanceof Map<?, ?> map && map.get("max-queues") instanceof Number max) {

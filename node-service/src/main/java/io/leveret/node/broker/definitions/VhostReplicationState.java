@@ -5,12 +5,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The part that a vhost plays in a pair of an active and a passive cluster. It has passwords.
+ * The role and replication state of a vhost in a pair of an active and a passive cluster. Contains passwords.
  *
- * @param revision grows by one with each change, so that a change from an outdated image is refused
- * @param source AMQP URIs of the other cluster; kept after a promotion, for the next switchover
- * @param epochBase the queues of the vhost have epochs above it: see docs/internals/replication.md, "Passive clusters"
- * @param users those who came from the active cluster, and are deleted when they are deleted there
+ * @param revision incremented on each change, so that a change based on an outdated image is refused
+ * @param source the AMQP URIs of the other cluster; retained after a promotion, for the next switchover
+ * @param epochBase the vhost's queues have epochs above this value: see docs/internals/replication.md,
+ *     "Passive clusters"
+ * @param users the users that were copied from the active cluster, and are deleted when it deletes them
  */
 public record VhostReplicationState(
         long revision,
@@ -21,14 +22,14 @@ public record VhostReplicationState(
         ReplicationProgress progress,
         List<String> users,
         ReplicationLineage history) {
-    /** The name under which lists of shovels show a replication link. */
+    /** The name under which a replication link appears in shovel listings. */
     public static final String LINK_NAME = "standby";
 
-    /** A vhost that belongs to no pair. */
+    /** The state of a vhost that is not part of a pair. */
     public static final VhostReplicationState NONE = new VhostReplicationState(
             0, Role.ACTIVE, Pair.NONE, List.of(), 0, ReplicationProgress.NOTHING, List.of(), ReplicationLineage.NONE);
 
-    /** The names are stored. */
+    /** The role of a vhost in its pair. The constant names are persisted, and must not change. */
     public enum Role {
         ACTIVE,
         /** Active, but a switchover has blocked its publishers and paused its deliveries. */
@@ -37,8 +38,9 @@ public record VhostReplicationState(
     }
 
     /**
-     * @param id random, and the same in both clusters: their message ids are comparable. Empty before the first contact
-     * @param term counts the promotions
+     * @param id a random id that both clusters share, which means that their message ids are comparable. Empty before
+     *     the first contact.
+     * @param term the number of promotions
      */
     public record Pair(String id, long term) {
         public static final Pair NONE = new Pair("", 0);
@@ -49,11 +51,12 @@ public record VhostReplicationState(
     }
 
     /**
-     * How far a passive vhost had come when this was stored.
+     * The replication progress of a passive vhost at the time this state was stored.
      *
-     * @param untilMillis the copy was complete until then; 0: it is not complete
-     * @param activeBase with the next two: the epoch base, metadata index and revision that the active cluster had at
-     *     the last mark
+     * @param untilMillis the time up to which the copy was complete; 0 if it is incomplete
+     * @param activeBase the active cluster's epoch base at the last mark
+     * @param activeIndex the active cluster's metadata index at the last mark
+     * @param activeRevision the active cluster's revision at the last mark
      */
     public record ReplicationProgress(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
         public static final ReplicationProgress NOTHING = new ReplicationProgress(0, 0, 0, 0);
@@ -63,13 +66,13 @@ public record VhostReplicationState(
         }
     }
 
-    /** What clients are told. */
+    /** Returns the error message for clients of a passive vhost. */
     public static String passiveMessage(VhostName vhost) {
         return "vhost '" + vhost + "' is passive: it replicates from another cluster. Use the active cluster, or run"
                 + " 'leveretctl standby promote' here";
     }
 
-    /** Whether another cluster has, or has had, the same messages. */
+    /** Returns whether this vhost is, or was, paired with one in another cluster. */
     public boolean isPaired() {
         return !pair.id().isEmpty();
     }
@@ -103,12 +106,12 @@ public record VhostReplicationState(
         return new VhostReplicationState(revision, role, pair, source, epochBase, progress, users, newValue);
     }
 
-    /** This as the next revision. */
+    /** Returns a copy with the next revision number. */
     public VhostReplicationState nextRevision() {
         return new VhostReplicationState(revision + 1, role, pair, source, epochBase, progress, users, history);
     }
 
-    /** Without the URIs, because those have passwords. */
+    /** Omits the URIs, because they contain passwords. */
     @Override
     public String toString() {
         return "Replication[" + role + ", revision " + revision + "]";

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
  * The settings of a vhost that only administrators may change.
  *
  * @param isTraced whether messages are copied to {@code amq.rabbitmq.trace}
- * @param defaultQueueType the {@code x-queue-type} of durable queues that are declared without one; null: not set
- * @param federationName stands for the cluster's name at federation upstreams. It is replicated, so both clusters of a pair use
- *     the same upstream queues. Null outside of a pair
+ * @param defaultQueueType the {@code x-queue-type} of durable queues that are declared without one; null if not set
+ * @param federationName replaces the cluster's name at federation upstreams. It is replicated, so both clusters of a
+ *     pair use the same upstream queues. Null if the vhost is not paired.
  */
 public record VhostSettings(
         boolean isTraced,

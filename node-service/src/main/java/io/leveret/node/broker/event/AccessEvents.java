@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The events of users, their permissions and their limits. Passwords and their hashes are in none. */
+/** Creates the events for users, permissions and user limits. They never contain passwords or password hashes. */
 final class AccessEvents {
     private final EventCollector events;
     private final DefinitionsImage before;
@@ -36,7 +36,7 @@ final class AccessEvents {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());
         for (VhostName vhost : vhosts) {
-            // The permissions of a deleted user go without events.
+            // No events are emitted for the permissions of a deleted user.
             Predicate<UserName> isAffected = user -> changedUsers.contains(user) && after.user(user) != null;
             EventCollector.compare(
                     filter(before.permissions(vhost), permission -> isAffected.test(permission.user())),
@@ -101,7 +101,7 @@ final class AccessEvents {
         return fields;
     }
 
-    /** The limits of users. An event has only the limits that were changed. */
+    /** Adds the events for user limits. An event only contains the limits that changed. */
     void addLimitEvents() {
         EventCollector.compare(
                 before.userLimits().entrySet(),

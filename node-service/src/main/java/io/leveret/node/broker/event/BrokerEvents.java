@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Makes messages of events: see docs/reference/events.md. They have no body, and the fields of the event as headers.
- * Any thread.
+ * Publishes events as messages: see docs/reference/events.md. A message has no body, and carries the event's fields as
+ * headers. Thread-safe.
  */
 public final class BrokerEvents {
     private static final int PERSISTENT = 2;
@@ -27,7 +27,7 @@ public final class BrokerEvents {
     private final RecentItems<Message> recentEvents = new RecentItems<>(MAX_RECENT_BYTES, Message::memoryBytes);
     private volatile long watchEndNanos;
 
-    /** @param publisher gets the messages, and must not block */
+    /** @param publisher receives the messages, and must not block */
     public BrokerEvents(Definitions definitions, NodeClock clock, Consumer<Message> publisher) {
         this.definitions = definitions;
         this.clock = clock;
@@ -35,7 +35,10 @@ public final class BrokerEvents {
         this.watchEndNanos = clock.nanoTime();
     }
 
-    /** The events of this node. They are collected for 30 seconds after each call, so a reader that dies leaves no work. */
+    /**
+     * Returns this node's recent events. They are only collected for 30 seconds after each call, so collection stops if
+     * the reader dies.
+     */
     public RecentItems<Message> watch() {
         watchEndNanos = clock.nanoTime() + WATCH_DURATION_NANOS;
         return recentEvents;
@@ -45,7 +48,7 @@ public final class BrokerEvents {
         return watchEndNanos - clock.nanoTime() > 0;
     }
 
-    /** Whether anybody watches, or is bound to the exchange. Ask before you collect the fields of an event. */
+    /** Returns whether events are watched or their exchange has bindings. Check this before building an event. */
     public boolean hasSubscribers() {
         return isWatched()
                 || !definitions

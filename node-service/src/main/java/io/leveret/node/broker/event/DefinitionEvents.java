@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes events of changed definitions. The thread that applies metadata only hands a change over, because to delete a
- * vhost can cause thousands of events. Any thread.
+ * Publishes the events for definition changes. The thread that applies metadata only hands each change to an executor,
+ * because deleting a vhost can cause thousands of events. Thread-safe.
  */
 public final class DefinitionEvents {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionEvents.class);
@@ -21,13 +21,13 @@ public final class DefinitionEvents {
 
     private final AtomicLong droppedChanges = new AtomicLong();
 
-    /** @param executor runs one task at a time, in order, and rejects those that would wait in too long a queue */
+    /** @param executor must run tasks serially and in order, and reject them when its queue is full */
     public DefinitionEvents(BrokerEvents events, Executor executor) {
         this.events = events;
         this.executor = executor;
     }
 
-    /** This node has proposed the change, and it has taken effect. */
+    /** Called when a change that this node proposed has taken effect. */
     public void onChanged(AuthoredChange change) {
         if (!events.hasSubscribers()) {
             return;
@@ -49,7 +49,6 @@ public final class DefinitionEvents {
         }
     }
 
-    /** The events of a change. */
     static List<BrokerEvent> eventsFor(AuthoredChange change) {
         EventCollector collector = new EventCollector(change.author());
         SettingEvents settings = new SettingEvents(collector, change.before(), change.after());

@@ -8,14 +8,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arguments and client properties as the events of RabbitMQ have them: a list of texts such as {@code
- * {<<"x-max-length">>,long,5}}, each with name, type and value. Programs that read them exist, so they stay like that.
- * Pure.
+ * Formats arguments and client properties as RabbitMQ's events do: a list of strings such as {@code
+ * {<<"x-max-length">>,long,5}}, each with name, type and value. Existing programs parse this format, so it must not
+ * change. Deterministic.
  */
 public final class EventArgumentFormatter {
     private EventArgumentFormatter() {}
 
-    /** One text for each entry of the table. */
+    /** Returns one string for each entry of the table. */
     public static List<String> format(Map<String, ? extends @Nullable Object> table) {
         return table.entrySet().stream()
                 .map(entry -> "{" + quote(entry.getKey()) + "," + formatWithType(entry.getValue()) + "}")

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the events of one change. One thread. */
+/** Collects the events of one change. Not thread-safe. */
 final class EventCollector {
     private static final String AUTHOR_FIELD = "user_who_performed_action";
 
@@ -36,8 +36,8 @@ final class EventCollector {
     /**
      * Compares two states of a collection.
      *
-     * @param onSet gets each element that is new or has changed, with its earlier state
-     * @param onCleared gets each element that is gone
+     * @param onSet called with the previous and current state of each added or changed element
+     * @param onCleared called for each removed element
      */
     static <K, T> void compare(
             Collection<T> before,

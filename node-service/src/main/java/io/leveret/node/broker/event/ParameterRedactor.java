@@ -7,15 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes passwords from the values of parameters: those in URIs, as shovels and upstreams have them, and fields that are
- * named so. Pure.
+ * Redacts passwords in parameter values: in URIs, such as those of shovels and upstreams, and in fields whose name
+ * contains "password". Deterministic.
  */
 public final class ParameterRedactor {
     private static final String PLACEHOLDER = "(hidden)";
 
     private ParameterRedactor() {}
 
-    /** The same JSON value without passwords. */
+    /** Returns a copy of the JSON value with its passwords redacted. */
     public static @Nullable Object redact(@Nullable Object value) {
         if (value instanceof String text) {
             return UriPasswords.hiddenIn(text, PLACEHOLDER);

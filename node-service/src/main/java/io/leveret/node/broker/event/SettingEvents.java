@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The events of vhosts, policies and parameters. */
+/** Creates the events for vhosts, policies and parameters. */
 final class SettingEvents {
     private static final String GLOBAL = "global";
     private static final String OPERATOR_POLICY = "operator_policy";
@@ -30,12 +30,12 @@ final class SettingEvents {
         this.after = after;
     }
 
-    /** New and changed vhosts. */
+    /** Adds the events for created and updated vhosts. */
     void addVhostEvents(DefinitionsDelta delta) {
         for (VhostName vhost : delta.vhostsCreated()) {
             events.add("vhost.created", fields(vhost));
         }
-        // A delta does not list changed vhosts.
+        // A delta does not list updated vhosts, so compare the images.
         if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
             for (VhostDefinition vhost : after.vhosts().values()) {
                 VhostDefinition previous = before.vhost(vhost.name());
@@ -103,7 +103,7 @@ final class SettingEvents {
                 "definition", policy.definition());
     }
 
-    /** Parameters of vhosts and of the cluster.  */
+    /** Adds the events for vhost and global parameters. */
     void addParameterEvents() {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());

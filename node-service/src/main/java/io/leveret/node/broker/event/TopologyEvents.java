@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The events of exchanges, queues and bindings. Pure. */
+/** Creates the events for exchanges, queues and bindings. Deterministic. */
 final class TopologyEvents {
     private TopologyEvents() {}
 

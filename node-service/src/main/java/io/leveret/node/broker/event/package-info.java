@@ -1,4 +1,4 @@
-/** Messages about what happens in the broker, for the exchange {@code amq.rabbitmq.event}. */
+/** Broker events, which are published to the exchange {@code amq.rabbitmq.event}. */
 @NullMarked
 package io.leveret.node.broker.event;
 

@@ -1,8 +1,8 @@
 package io.leveret.node.broker.exchange;
 
-/** Matches messages with the bindings of one exchange, as its type says. Immutable. */
+/** Matches messages against the bindings of one exchange, according to its type. Immutable. */
 @FunctionalInterface
 interface BindingTable {
-    /** Adds the destinations of a message. */
+    /** Adds the destinations of a message to {@code matches}. */
     void match(RoutingInput input, Matches matches);
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bindings of a consistent-hash exchange. Each message goes to one destination, and messages with the same value of the
- * routing key (or of a header or property) to the same one. A binding key is a weight: a destination with weight 2 gets twice
- * as many values as one with weight 1.
+ * The bindings of a consistent-hash exchange. Each message is routed to one destination, which is always the same for
+ * the same routing key (or header or property value). A binding key is a weight: a destination with weight 2 receives
+ * twice as many values as one with weight 1.
  *
- * <p>Each destination draws a number for the value, and the best one wins (weighted rendezvous hashing). So a new destination
- * takes values from the others, and no others move. All nodes come to the same result.
+ * <p>Uses weighted rendezvous hashing: each destination computes a score for the value, and the lowest wins. Adding a
+ * destination therefore only moves values to that destination. All nodes compute the same result.
  */
 final class ConsistentHashTable implements BindingTable {
     static final String TYPE = "x-consistent-hash";
@@ -57,7 +57,7 @@ final class ConsistentHashTable implements BindingTable {
         }
     }
 
-    /** What is wrong with the arguments of an exchange of this type, as a sentence; empty if they are valid. */
+    /** Validates the arguments of a consistent-hash exchange. Returns the error message, or empty if they are valid. */
     static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
         if (arguments.containsKey(HASH_HEADER_ARGUMENT) && arguments.containsKey(HASH_PROPERTY_ARGUMENT)) {
             return Optional.of(HASH_HEADER_ARGUMENT + " and " + HASH_PROPERTY_ARGUMENT + " are mutually exclusive");
@@ -68,7 +68,7 @@ final class ConsistentHashTable implements BindingTable {
                 : Optional.of("Unsupported property: " + name);
     }
 
-    /** What is wrong with the key of a binding, as a sentence; empty if it is valid. */
+    /** Validates a binding key. Returns the error message, or empty if it is valid. */
     static Optional<String> validate(String routingKey) {
         return parseWeight(routingKey) >= 1
                 ? Optional.empty()

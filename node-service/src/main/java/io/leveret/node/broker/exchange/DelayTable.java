@@ -4,9 +4,9 @@ import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.DelayHeader;
 
-/** Sends a message with a delay to the exchange's {@link DelayQueue}, and routes others as the inner type does. */
+/** Routes a message with a delay to the exchange's {@link DelayQueue}, and all others according to the inner type. */
 final class DelayTable implements BindingTable {
-    /** The argument of the exchange that names the inner type. */
+    /** The exchange argument that specifies the inner type. */
     static final String INNER_TYPE_ARGUMENT = "x-delayed-type";
 
     private final String queue;

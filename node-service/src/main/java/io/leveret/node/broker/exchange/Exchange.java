@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exchange with its current bindings, prepared for routing. To prepare it costs no more than to route one message.
+ * An exchange with its current bindings, ready for routing. Creating one is no more expensive than routing one message.
  * Immutable.
  */
 public final class Exchange {
@@ -24,9 +24,9 @@ public final class Exchange {
     private final RouteDependency dependency;
 
     /**
-     * Prepares an exchange.
+     * Creates an exchange for routing.
      *
-     * @param alternate the exchange that gets messages without a match; null if there is none
+     * @param alternate the exchange that receives unmatched messages; null if there is none
      * @param bindings the bindings with this exchange as source, in {@link BindingOrder}
      */
     public Exchange(
@@ -46,7 +46,7 @@ public final class Exchange {
         };
     }
 
-    /** The type that decides about routing. A delayed-message exchange has one in its arguments. */
+    /** Returns the type by which a delayed-message exchange routes, which is given in its arguments. */
     private static String innerType(ExchangeDefinition exchange) {
         return exchange.arguments().get(DelayTable.INNER_TYPE_ARGUMENT) instanceof String inner ? inner : "direct";
     }
@@ -67,7 +67,7 @@ public final class Exchange {
         return TYPES.contains(type);
     }
 
-    /** The fault in an exchange of a known type, as a sentence; empty if it is valid. */
+    /** Validates an exchange of a known type. Returns the error message, or empty if it is valid. */
     public static Optional<String> validate(ExchangeDefinition exchange) {
         String type = exchange.type();
         if (type.equals(DelayQueue.TYPE)) {
@@ -90,7 +90,7 @@ public final class Exchange {
                 : Optional.empty();
     }
 
-    /** The fault in the key or the arguments of a binding, as a sentence; empty if they are valid. */
+    /** Validates the key and arguments of a binding. Returns the error message, or empty if they are valid. */
     public static Optional<String> validateBinding(
             ExchangeDefinition source, String routingKey, Map<String, ? extends @Nullable Object> arguments) {
         return switch (DelayQueue.isNeededBy(source) ? innerType(source) : source.type()) {
@@ -108,7 +108,7 @@ public final class Exchange {
         return dependency;
     }
 
-    /** Adds the matches of all keys. If there are none, adds the alternate exchange. */
+    /** Adds the matches for all routing keys, or the alternate exchange if there are none. */
     void match(RoutingInput input, Matches matches) {
         int previousCount = matches.matchCount();
         table.match(input, matches);

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares and hashes the values of headers by their content: strings are bytes, and numbers have no width. Pure. */
+/**
+ * Compares and hashes header values by content: a string equals its bytes, and the width of a number is ignored.
+ * Deterministic.
+ */
 final class HeaderValues {
     private HeaderValues() {}
 
@@ -26,7 +29,7 @@ final class HeaderValues {
         return isStringAndBytes ? Arrays.equals(toBytes(left), toBytes(right)) : isStrictlyEqual(left, right);
     }
 
-    /** Within an array or a table the types count, too. */
+    /** Compares values including their types, as is done inside arrays and tables. */
     private static boolean isStrictlyEqual(@Nullable Object left, @Nullable Object right) {
         if (left instanceof List<?> a && right instanceof List<?> b) {
             return a.size() == b.size()
@@ -50,7 +53,10 @@ final class HeaderValues {
                 : BigDecimal.valueOf(number.longValue());
     }
 
-    /** The same on every node and in every release, or a value would change its queue. */
+    /**
+     * Returns the bytes to hash. They must be the same on every node and in every release, or a value would move to
+     * another queue.
+     */
     static byte[] toBytes(@Nullable Object value) {
         return value instanceof byte[] bytes ? bytes : format(value).getBytes(UTF_8);
     }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bindings of a headers exchange. The arguments of a binding are compared with the headers of a message.
- * {@code x-match} says how many must match: {@code all}, which is the default, or {@code any}. Arguments whose names
- * begin with {@code x-} count only with {@code all-with-x} and {@code any-with-x}. An argument without a value matches
- * any value of the header. Numbers match when their values are equal.
+ * {@code x-match} specifies how many must match: {@code all}, which is the default, or {@code any}. Arguments whose
+ * names start with {@code x-} are only compared for {@code all-with-x} and {@code any-with-x}. An argument without a
+ * value matches any value of the header. Numbers are compared by value.
  */
 final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";
@@ -52,7 +52,7 @@ final class HeadersTable implements BindingTable {
         return !matchesAny;
     }
 
-    /** The fault in the arguments of a binding to a headers exchange, as a sentence; empty if they are valid. */
+    /** Validates the arguments of a binding. Returns the error message, or empty if they are valid. */
     static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
         if (!arguments.containsKey(X_MATCH)) {
             return Optional.empty();

@@ -6,10 +6,10 @@ import io.leveret.node.broker.definitions.BindingOrder;
 import java.util.NavigableSet;
 
 /**
- * Searches the bindings of an exchange by key, in logarithmic time. It reads the set that the definitions have, so a new
- * binding needs no table to be built.
+ * Searches the bindings of an exchange by key, in logarithmic time. It reads the sorted set of the definitions
+ * directly, so a new binding requires no table to be rebuilt.
  *
- * @param bindings in {@link BindingOrder}
+ * @param bindings the bindings, in {@link BindingOrder}
  */
 record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
     /** Adds the destinations of the bindings with exactly this key. */

@@ -8,14 +8,14 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The matches of one message so far: its queues, and the exchanges that must still be searched. Each occurs once. */
+/** Collects the distinct queues, and the exchanges still to visit, while one message is routed. */
 final class Matches {
     private final Set<String> queues = new LinkedHashSet<>();
     private final ArrayDeque<String> pendingExchanges = new ArrayDeque<>();
     private final Set<String> visitedExchanges = new HashSet<>();
     private int matchCount;
 
-    /** Adds the destination of a binding. One to an internal queue, which release 0.3.0 accepted, has no effect. */
+    /** Adds the destination of a binding. Bindings to internal queues, which release 0.3.0 accepted, are ignored. */
     void add(Destination destination) {
         if (destination.kind() == Kind.EXCHANGE) {
             matchCount++;
@@ -37,7 +37,7 @@ final class Matches {
         }
     }
 
-    /** The number of matches so far, including repeated ones. */
+    /** Returns the number of matches so far, including duplicates. */
     int matchCount() {
         return matchCount;
     }

@@ -8,16 +8,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes a message through any number of exchanges. Pure. The default exchange is not an {@link Exchange}: every
- * routing key is the name of a queue there, whether or not there is such a queue.
+ * Routes a message through any number of exchanges. The default exchange is not an {@link Exchange}: it treats every
+ * routing key as a queue name, whether or not that queue exists. Deterministic.
  */
 public final class MessageRouter {
     private MessageRouter() {}
 
     /**
-     * The result of one routing.
+     * The result of routing one message.
      *
-     * @param queues names, each once, in the order in which they were found
+     * @param queues the distinct queue names, in the order in which they were found
      */
     public record Result(Set<String> queues, RouteDependency dependency) {}
 
@@ -25,7 +25,7 @@ public final class MessageRouter {
      * Finds the destinations of a message.
      *
      * @param start the exchange to which the message was published
-     * @param exchanges finds other exchanges by name; null if there is none, and then the message is not routed there
+     * @param exchanges looks up other exchanges by name, and returns null for a missing one, which is skipped
      */
     public static Result route(Exchange start, RoutingInput input, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
@@ -52,7 +52,7 @@ public final class MessageRouter {
         routingKeys.stream().filter(MessageRouter::isAddressable).forEach(matches.queues()::add);
     }
 
-    /** Whether the default exchange would reach a queue by this routing key. Internal queues are not bound to it. */
+    /** Returns whether the default exchange can route by this key. Internal queues are not bound to it. */
     public static boolean isAddressable(String routingKey) {
         return ShortString.fits(routingKey) && !QueueKind.of(routingKey).isInternal();
     }

@@ -1,12 +1,15 @@
 package io.leveret.node.broker.exchange;
 
-/** What a route depends on, and so for which other messages it holds. Each constant includes those before it. */
+/**
+ * The parts of a message that a route depends on, which determine whether it can be reused for another message. Each
+ * constant includes those before it.
+ */
 public enum RouteDependency {
-    /** Nothing of the message: only fanout exchanges were on the way. */
+    /** The route is the same for all messages, because it only involves fanout exchanges. */
     NOTHING,
-    /** The routing keys. */
+    /** The route depends on the routing keys. */
     KEYS,
-    /** Headers or other properties. */
+    /** The route also depends on headers or other properties. */
     PROPERTIES;
 
     RouteDependency combine(RouteDependency other) {

@@ -5,6 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What routing looks at: the routing key and the keys from CC and BCC, the headers, and all properties. */
+/** The parts of a message that routing uses: routing keys (including CC and BCC), headers and properties. */
 public record RoutingInput(
         List<String> routingKeys, Map<String, ? extends @Nullable Object> headers, MessageProperties properties) {}

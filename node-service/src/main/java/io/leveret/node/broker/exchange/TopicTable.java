@@ -7,11 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bindings of a topic exchange. Keys are words with dots between them. In a binding key, {@code *} stands for one
- * word and {@code #} for any number of words, or none.
+ * The bindings of a topic exchange. Keys consist of words separated by dots. In a binding key, {@code *} matches
+ * exactly one word, and {@code #} matches zero or more.
  *
- * <p>The sorted binding keys serve as a trie. A <i>path</i> is the first words of a binding key, each followed by a dot. A
- * search follows all matching paths at once, word by word. So it costs words times paths, whatever the keys look like.
+ * <p>The sorted binding keys serve as a trie. A <i>path</i> is a prefix of a binding key, in which each word is
+ * followed by a dot. A search advances all matching paths together, word by word, so its cost is words times paths for
+ * any set of keys.
  */
 final class TopicTable implements BindingTable {
     private static final String ONE_WORD = "*";
@@ -48,7 +49,7 @@ final class TopicTable implements BindingTable {
         }
     }
 
-    /** Adds a path, and its extensions by #, because # may stand for zero words. */
+    /** Adds a path and its extensions by #, because # may match zero words. */
     private void addPath(@Nullable String path, Set<String> paths) {
         String next = path;
         while (next != null && paths.add(next)) {
@@ -56,13 +57,13 @@ final class TopicTable implements BindingTable {
         }
     }
 
-    /** The path with one more word; null if no binding key begins so. */
+    /** Returns the path extended by one word, or null if no binding key has that prefix. */
     private @Nullable String extend(String path, String word) {
         String prefix = path.concat(word);
         return index.hasKeyStartingWith(prefix) ? prefix.concat(".") : null;
     }
 
-    /** Splits a key at its dots. Words may be empty. An empty key has no word. */
+    /** Splits a key at its dots. Words may be empty, and an empty key has no words. */
     static List<String> splitWords(String key) {
         if (key.isEmpty()) {
             return List.of();

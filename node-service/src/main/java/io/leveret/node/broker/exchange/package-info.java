@@ -1,4 +1,4 @@
-/** The types of exchanges, and the routing of messages through them. Pure. */
+/** The types of exchanges, and the routing of messages through them. Deterministic. */
 @NullMarked
 package io.leveret.node.broker.exchange;
 

@@ -3,7 +3,7 @@ package io.leveret.node.broker.message;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growing byte array for big-endian numbers. */
+/** A growable byte array that writes numbers in big-endian order. */
 final class ByteSink {
     private byte[] bytes = new byte[64];
     private int size;
@@ -43,7 +43,7 @@ final class ByteSink {
     }
 
     /**
-     * Writes a string with its length in one byte.
+     * Writes a string with a one-byte length prefix.
      *
      * @throws FieldTableException if it has more than 255 bytes of UTF-8
      */
@@ -61,7 +61,7 @@ final class ByteSink {
         writeBytes(value);
     }
 
-    /** Writes a length into the four bytes that were left free for it. */
+    /** Overwrites four bytes at the given offset, to fill in a length that was reserved earlier. */
     void setInt(int offset, int value) {
         bytes[offset] = (byte) (value >> 24);
         bytes[offset + 1] = (byte) (value >> 16);

@@ -7,31 +7,27 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The headers CC and BCC, which hold further routing keys of a message. Consumers do not see BCC. */
+/** Handles the CC and BCC headers, which hold additional routing keys of a message. BCC is hidden from consumers. */
 public final class CcHeaders {
     public static final String CC = "CC";
-    /** The header that consumers do not see. */
     public static final String BCC = "BCC";
 
-    /** The bit of property "headers" in the first byte of the flags. */
+    /** The bit for the "headers" property in the first byte of the property flags. */
     private static final int HEADERS_FLAG = 0x20;
-    /**
-     * The first byte where such a name can end. The flags, the length of the table and the length of the name come
-     * before it.
-     */
+    /** The lowest index at which a header name can end, since the flags, table length and name length precede it. */
     private static final int MIN_NAME_END_INDEX = 4;
 
     private CcHeaders() {}
 
     /**
-     * Whether the encoded properties may contain one of these headers. False is certain, true is not. So the headers of
-     * most messages need not be decoded.
+     * Returns whether the encoded properties may contain CC or BCC. There are false positives but no false negatives,
+     * so the headers of most messages need not be decoded.
      */
     public static boolean mayBePresentIn(byte[] header) {
         if (header.length < 2 || (header[0] & HEADERS_FLAG) == 0) {
             return false;
         }
-        // A name in a table is its length, followed by its characters: 2 CC, 3 BCC.
+        // A name in a table is prefixed with its length, so search for "\2CC" or "BCC".
         for (int i = header.length - 1; i >= MIN_NAME_END_INDEX; i--) {
             if (header[i] == 'C' && header[i - 1] == 'C' && (header[i - 2] == 2 || header[i - 2] == 'B')) {
                 return true;
@@ -40,7 +36,7 @@ public final class CcHeaders {
         return false;
     }
 
-    /** The fault of these headers, as a sentence; empty if they are valid. */
+    /** Validates the CC and BCC headers. Returns the error message, or empty if they are valid. */
     public static Optional<String> validate(Map<String, ? extends @Nullable Object> headers) {
         return validate(headers, CC).or(() -> validate(headers, BCC));
     }
@@ -53,7 +49,7 @@ public final class CcHeaders {
                         + FieldTableCodec.typeName(value) + "}");
     }
 
-    /** The routing key, followed by those in CC and BCC. Entries that are not strings are ignored. */
+    /** Returns the routing key, followed by the keys in CC and BCC. Entries that are not strings are ignored. */
     public static List<String> routingKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
         if (!headers.containsKey(CC) && !headers.containsKey(BCC)) {
             return List.of(routingKey);
@@ -63,7 +59,7 @@ public final class CcHeaders {
         return keys;
     }
 
-    /** The routing key, followed by those in CC. */
+    /** Returns the routing key, followed by the keys in CC. */
     public static List<String> visibleKeys(String routingKey, Map<String, ? extends @Nullable Object> headers) {
         List<String> keys = new ArrayList<>(List.of(routingKey));
         addStrings(headers.get(CC), keys);
@@ -79,7 +75,7 @@ public final class CcHeaders {
         }
     }
 
-    /** The properties as they may leave the broker: without BCC, which queues keep for dead-lettering. */
+    /** Removes BCC from properties that leave the broker. Queues retain it for dead-lettering. */
     public static byte[] withoutBcc(byte[] header) {
         if (!mayBePresentIn(header)) {
             return header;
@@ -90,7 +86,7 @@ public final class CcHeaders {
                 : header;
     }
 
-    /** The message with its {@link #withoutBcc(byte[]) shown} properties. */
+    /** Returns the message without its BCC header. */
     public static Message withoutBcc(Message message) {
         byte[] header = withoutBcc(message.header());
         return header == message.header()

@@ -2,7 +2,7 @@ package io.leveret.node.broker.message;
 
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that are none of our records: damaged, or written by another release. */
+/** Thrown when bytes are not a valid record, because they are corrupt or were written by another release. */
 public final class CodecException extends IllegalArgumentException {
     private final @Nullable String unsupportedValue;
 
@@ -21,12 +21,15 @@ public final class CodecException extends IllegalArgumentException {
         unsupportedValue = getMessage();
     }
 
-    /** A version, type, tag or flag has a value that only another release can have written. */
+    /** Creates an exception for a version, type, tag or flag whose value only another release can have written. */
     public static CodecException unknown(String fieldName, int value) {
         return new CodecException(fieldName, value);
     }
 
-    /** What this release does not know; null for any other fault. If a checksum has fitted, the former is no damage. */
+    /**
+     * Describes the value that this release does not support, or returns null for any other error. If the checksum was
+     * valid, an unsupported value is not corruption.
+     */
     public @Nullable String unknown() {
         return unsupportedValue;
     }

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The header {@code x-delay} of messages to a delayed-message exchange. */
+/** Handles the {@code x-delay} header of messages that are published to a delayed-message exchange. */
 public final class DelayHeader {
     private static final String HEADER = "x-delay";
 
     private DelayHeader() {}
 
-    /** How long the message must wait, in milliseconds; 0 if it need not, or if the header is no number. */
+    /** Returns the delay in milliseconds, or 0 if there is none or the header is not a number. */
     public static long millis(Map<String, ? extends @Nullable Object> headers) {
         return Math.max(0, parseDelay(headers));
     }
 
-    /** As in the plugin: any integer, a fraction without its decimals, or digits in a string or a byte array. */
+    /** Like RabbitMQ's plugin, accepts any number (truncated), or digits in a string or byte array. */
     private static long parseDelay(Map<String, ? extends @Nullable Object> headers) {
         Object delay = headers.get(HEADER);
         if (delay instanceof Number number) {
@@ -33,10 +33,10 @@ public final class DelayHeader {
     }
 
     /**
-     * The message after its delay. The header has a minus now, as in RabbitMQ's plugin, so that consumers see how long
-     * the message has waited, and no further exchange delays it again.
+     * Returns the message to route once its delay has elapsed. As in RabbitMQ's plugin the header is negated, so that
+     * consumers can see the delay, and no other exchange delays the message again.
      *
-     * @param exchange the exchange that delayed it
+     * @param exchange the exchange that delayed the message
      */
     public static Message afterDelay(Message message, String exchange) {
         MessageProperties properties = MessageProperties.of(message);

@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A value of a field table in its encoded form: type letter and content. Written into a table again it has the same
- * bytes. A decoded value might not, because several letters are decoded to one Java type. Immutable; part of an array
- * that nobody changes.
+ * A field table value in its encoded form: type tag and content. Writing it to a table reproduces the same bytes. A
+ * decoded value might not, because several tags are decoded to the same Java type. An immutable view of an array that
+ * must not be modified.
  */
 public final class EncodedValue {
-    /** The type of a table and its length. */
+    /** The size of a table's type tag and length. */
     private static final int TABLE_HEADER_BYTES = 5;
 
     private final byte[] bytes;
@@ -17,9 +17,9 @@ public final class EncodedValue {
     private final int length;
 
     /**
-     * Refers to a value in an array.
+     * Creates a view of a value in an array.
      *
-     * @param bytes must hold one complete value there
+     * @param bytes must contain one complete value in the given range
      */
     EncodedValue(byte[] bytes, int offset, int length) {
         this.bytes = bytes;
@@ -28,7 +28,7 @@ public final class EncodedValue {
     }
 
     /**
-     * A table with these fields first. They replace existing fields with the same names.
+     * Returns a copy of this table with the given fields prepended, replacing any of the same name.
      *
      * @throws IllegalStateException if the value is not a table
      */

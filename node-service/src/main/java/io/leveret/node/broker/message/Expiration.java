@@ -9,7 +9,7 @@ public final class Expiration {
 
     private Expiration() {}
 
-    /** The fault of a message's expiration, in RabbitMQ's words; null when it is valid or absent. */
+    /** Returns RabbitMQ's error message for an invalid expiration, or null if it is valid or absent. */
     public static @Nullable String validate(MessageProperties properties) {
         String text = properties.expiration();
         String error = text == null ? null : validateValue(text);

@@ -16,11 +16,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Field tables as RabbitMQ and its clients write them (the letters of the 0-9-1 specification that they do not use mean
- * what its errata say).
+ * Encodes and decodes field tables as RabbitMQ and its clients do. Where their type tags differ from the 0-9-1
+ * specification, its errata apply.
  *
- * <table>
- * <caption>letter, name, Java value</caption>
+ * <table> <caption>tag, name, Java value</caption>
  * <tr><td>t</td><td>bool</td><td>Boolean</td></tr>
  * <tr><td>b, B</td><td>byte, unsignedbyte</td><td>Byte, Short</td></tr>
  * <tr><td>s, u</td><td>short, unsignedshort</td><td>Short, Integer</td></tr>
@@ -36,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>V</td><td>void</td><td>null</td></tr>
  * </table>
  *
- * Decoded maps and lists are unmodifiable and keep their order. Of fields with the same name the first counts.
+ * Decoded maps and lists are unmodifiable and keep their order. If a field name is repeated, the first occurrence wins.
  */
 public final class FieldTableCodec {
-    /** Tables inside tables: deep enough for any client, shallow enough for any stack. */
+    /** Maximum nesting depth: enough for any client, but too small to overflow the stack. */
     public static final int MAX_DEPTH = 64;
 
     private FieldTableCodec() {}
@@ -47,7 +46,7 @@ public final class FieldTableCodec {
     /**
      * Reads the content of a table, without its length.
      *
-     * @throws FieldTableException for anything that is not a table
+     * @throws FieldTableException if the bytes are not a valid table
      */
     public static Map<String, @Nullable Object> decode(byte[] bytes, int offset, int length) {
         return readTable(ByteBuffer.wrap(bytes, offset, length), 0);
@@ -59,9 +58,9 @@ public final class FieldTableCodec {
     }
 
     /**
-     * Checks the content of a table without decoding it.
+     * Validates the content of a table without decoding it.
      *
-     * @throws FieldTableException when {@link #decode} would throw it
+     * @throws FieldTableException in the same cases as {@link #decode}
      */
     static void validate(byte[] bytes, int offset, int length) {
         skipEntries(ByteBuffer.wrap(bytes, offset, length), 0);
@@ -91,7 +90,7 @@ public final class FieldTableCodec {
         }
     }
 
-    /** An array or a table, whose entries must end where it ends. */
+    /** Skips an array or table, whose entries must fill its declared length exactly. */
     private static void skipContainer(ByteBuffer in, byte typeTag, int depth) {
         int length = readLength(in);
         requireBytes(in, length);
@@ -112,9 +111,9 @@ public final class FieldTableCodec {
     }
 
     /**
-     * The content of a table, without its length. An {@link EncodedValue} is written as it came.
+     * Encodes the content of a table, without its length. An {@link EncodedValue} is written verbatim.
      *
-     * @throws FieldTableException when a value is of no type that a table can hold
+     * @throws FieldTableException if a value's type is not supported in a table
      */
     public static byte[] encode(Map<String, ?> table) {
         ByteSink sink = new ByteSink();
@@ -123,10 +122,10 @@ public final class FieldTableCodec {
     }
 
     /**
-     * The content of a table after a change: first the fields that are put into it, then what it had under other names
-     * than theirs and those that are taken out, in its order and byte by byte.
+     * Returns the content of a modified table: the added fields, followed by the existing fields that are neither
+     * replaced nor removed, in their original order and encoding.
      *
-     * @throws FieldTableException for anything that is not a table, and as {@link #encode} does
+     * @throws FieldTableException if the bytes are not a valid table, or in the same cases as {@link #encode}
      */
     static byte[] splice(byte[] bytes, int offset, int length, Set<String> removedNames, Map<String, ?> addedFields) {
         ByteSink sink = new ByteSink();
@@ -144,9 +143,10 @@ public final class FieldTableCodec {
     }
 
     /**
-     * The elements of a field that is an array, as many as {@link #decode} finds there; none when it is something else.
+     * Returns the encoded elements of an array field, as many as {@link #decode} would return. Empty if the field is
+     * missing or not an array.
      *
-     * @throws FieldTableException for anything that is not a table
+     * @throws FieldTableException if the bytes are not a valid table
      */
     static List<EncodedValue> arrayElements(byte[] bytes, int offset, int length, String field) {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
@@ -172,7 +172,7 @@ public final class FieldTableCodec {
         return elements;
     }
 
-    /** The protocol's name for the type of a value, as error texts use it. */
+    /** Returns the protocol's name for the type of a value, as used in error messages. */
     public static String typeName(@Nullable Object value) {
         if (value == null) {
             return "void";
@@ -219,7 +219,7 @@ public final class FieldTableCodec {
         return Collections.unmodifiableMap(table);
     }
 
-    /** A name that is not UTF-8 is cut, so that it can be encoded again. */
+    /** Reads a field name. One that is not valid UTF-8 is truncated, so that it still fits when it is encoded again. */
     private static String readName(ByteBuffer in) {
         if (readText(in) instanceof String name) {
             return name;
@@ -288,7 +288,7 @@ public final class FieldTableCodec {
         return new BigDecimal(BigInteger.valueOf(in.getInt()), scale);
     }
 
-    /** Times beyond the range of milliseconds become the last one in range. */
+    /** Clamps a timestamp that would overflow in milliseconds to the largest representable one. */
     private static Date readTime(long seconds) {
         boolean isTooLarge = seconds < 0 || seconds > Long.MAX_VALUE / 1000;
         return new Date(isTooLarge ? Long.MAX_VALUE / 1000 * 1000 : seconds * 1000);

@@ -1,7 +1,7 @@
 package io.leveret.node.broker.message;
 
 /**
- * The bytes are not a valid field table, or a field table cannot hold the value. The message is a sentence for the
+ * Thrown when bytes are not a valid field table, or a value cannot be stored in one. The message is meant for the
  * sender.
  */
 public final class FieldTableException extends RuntimeException {

@@ -4,23 +4,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of ids as sorted runs, each closed at both ends. Ids are ordered by epoch, then index, and a run may cross
- * epochs: "everything up to here" is one run, whatever epochs there were. Ids that come in order extend the last run,
- * so the set of all events ever seen costs one run for each epoch and hole, not one entry for each id. Epoch and index
- * are never negative.
+ * A set of message ids, stored as sorted, inclusive ranges. Ids are ordered by epoch, then index. A range may span
+ * epochs, so all ids up to a given one always form a single range. Consecutive ids extend the last range, so the set of
+ * all events ever seen needs only one range per epoch and gap. Epoch and index are never negative.
  *
- * <p>Only its owner may change a set. Nobody may change a set that is in an event, a record or a message, because
- * others read it at the same time. Put a {@link #copy()} there if the set will change later.
+ * <p>Only its owner may modify a set. A set that is part of an event, record or message must not be modified, because
+ * it is read concurrently. Pass a {@link #copy()} if the original will change later.
  */
 public final class IdRangeSet {
-    /** The length of a run in the array: epoch and index of its first id, epoch and index of its last. */
+    /** Array elements per range: the epoch and index of its first id, then those of its last id. */
     static final int STRIDE = 4;
 
     private long[] ranges;
-    /**
-     * The position of the first run. In a queue, runs are mostly removed at the low end. Then only this position
-     * changes.
-     */
+    /** Offset of the first range. Queues mostly remove their lowest ranges, which only advances this offset. */
     private int head;
 
     private int count;
@@ -29,18 +25,18 @@ public final class IdRangeSet {
         this(2);
     }
 
-    /** Creates an empty set with room for this number of runs. */
+    /** Creates an empty set with capacity for the given number of ranges. */
     IdRangeSet(int capacity) {
         ranges = new long[Math.max(1, capacity) * STRIDE];
     }
 
-    /** Uses an array of sorted runs, which must neither overlap nor touch. The array is not copied. */
+    /** Wraps an array of sorted ranges without copying it. They must not overlap or be adjacent. */
     IdRangeSet(long[] ranges, int count) {
         this.ranges = ranges;
         this.count = count;
     }
 
-    /** The ids first..last (inclusive) of one epoch. */
+    /** Returns the ids first..last (inclusive) of one epoch. */
     public static IdRangeSet range(long epoch, long first, long last) {
         if (first > last) {
             throw new IllegalArgumentException("a run that ends before it starts");
@@ -48,14 +44,14 @@ public final class IdRangeSet {
         return new IdRangeSet(new long[] {epoch, first, epoch, last}, 1);
     }
 
-    /** The ids from..to, both included. Empty if to is lower than from. */
+    /** Returns the ids from..to (inclusive). The set is empty if {@code to} is less than {@code from}. */
     public static IdRangeSet range(MessageId from, MessageId to) {
         IdRangeSet set = new IdRangeSet();
         set.addRange(from.epoch(), from.index(), to.epoch(), to.index());
         return set;
     }
 
-    /** The set of these ids, in any order. */
+    /** Returns the set of the given ids, which may be in any order. */
     public static IdRangeSet of(MessageId... ids) {
         IdRangeSet set = new IdRangeSet();
         for (MessageId id : ids) {
@@ -79,7 +75,7 @@ public final class IdRangeSet {
         return count;
     }
 
-    /** The number of ids. It is {@link Long#MAX_VALUE} if a run spans several epochs. */
+    /** Returns the number of ids, or {@link Long#MAX_VALUE} if a range spans several epochs. */
     public long size() {
         long sum = 0;
         for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
@@ -107,10 +103,10 @@ public final class IdRangeSet {
     }
 
     /**
-     * The epoch of a run that lies in one epoch. Sets that the broker makes have only such runs. Replication also makes
-     * sets whose runs cross epochs, and reads them with {@link #forEachRange}.
+     * Returns the epoch of a range that lies within one epoch, as all ranges created by the broker do. Replication also
+     * creates ranges that span epochs, and reads them with {@link #forEachRange}.
      *
-     * @throws IllegalStateException when the run crosses epochs
+     * @throws IllegalStateException if the range spans epochs
      */
     public long epoch(int range) {
         int offset = offsetOf(range);
@@ -120,12 +116,12 @@ public final class IdRangeSet {
         return ranges[offset];
     }
 
-    /** The index of the first id of a run. */
+    /** Returns the index of the first id in a range. */
     public long firstIndex(int range) {
         return ranges[offsetOf(range) + 1];
     }
 
-    /** The index of the last id of a run. */
+    /** Returns the index of the last id in a range. */
     public long lastIndex(int range) {
         return ranges[offsetOf(range) + 3];
     }
@@ -190,7 +186,6 @@ public final class IdRangeSet {
         count = remainder.count;
     }
 
-    /** The ids that are in both sets, as a new set. */
     public IdRangeSet intersection(IdRangeSet other) {
         IdRangeSet result = new IdRangeSet(Math.min(count, other.count) + 1);
         int thisRange = 0;
@@ -221,19 +216,22 @@ public final class IdRangeSet {
         return result;
     }
 
-    /** The part of the set in from..to, as a new set. */
+    /** Returns a new set with the ids of this set in from..to (inclusive). */
     public IdRangeSet within(MessageId from, MessageId to) {
         return intersection(range(from, to));
     }
 
-    /** The ids of this set that are not in the other, as a new set. */
+    /** Returns a new set with the ids of this set that are not in {@code other}. */
     public IdRangeSet minus(IdRangeSet other) {
         IdRangeSet remainder = copy();
         remainder.removeAll(other);
         return remainder;
     }
 
-    /** The runs first..first+length-1 as a new set. It is used to split a set that is too large for one message. */
+    /**
+     * Returns a new set with up to {@code length} ranges, starting at range {@code first}. Used to split a set that is
+     * too large for one message.
+     */
     public IdRangeSet slice(int first, int length) {
         int sliceLength = Math.max(0, Math.min(length, count - first));
         IdRangeSet slice = new IdRangeSet(sliceLength);
@@ -242,7 +240,7 @@ public final class IdRangeSet {
         return slice;
     }
 
-    /** The lowest id above this one, or null. */
+    /** Returns the lowest id greater than the given one, or null if there is none. */
     public @Nullable MessageId firstAfter(MessageId id) {
         boolean isLast = id.index() == Long.MAX_VALUE;
         long epoch = isLast ? id.epoch() + 1 : id.epoch();
@@ -266,14 +264,13 @@ public final class IdRangeSet {
         return new MessageId(ranges[offset + 2], ranges[offset + 3]);
     }
 
-    /** Visits all runs in order. */
     public void forEachRange(RangeVisitor visitor) {
         for (int offset = head; offset < offsetOf(count); offset += STRIDE) {
             visitor.visit(ranges[offset], ranges[offset + 1], ranges[offset + 2], ranges[offset + 3]);
         }
     }
 
-    /** Visits one run. Both ends belong to it. */
+    /** Callback for one range. Both ends are inclusive. */
     @FunctionalInterface
     public interface RangeVisitor {
         void visit(long fromEpoch, long fromIndex, long toEpoch, long toIndex);
@@ -287,7 +284,7 @@ public final class IdRangeSet {
         if (compare(fromEpoch, fromIndex, toEpoch, toIndex) > 0) {
             return;
         }
-        // Finds the first run that touches or overlaps the new one, and the first run after it that does not.
+        // Find the first range that touches or overlaps the new one, and the first later range that does not.
         int low = fromIndex > 0
                 ? firstEndingAtOrAfter(fromEpoch, fromIndex - 1)
                 : fromEpoch > 0 ? firstEndingAtOrAfter(fromEpoch - 1, Long.MAX_VALUE) : 0;
@@ -382,7 +379,7 @@ public final class IdRangeSet {
         return gaps;
     }
 
-    /** Adds a run that starts at or after the start of the last one. */
+    /** Appends a range, which must not start before the last range does. */
     private void append(long[] source, int offset) {
         append(source[offset], source[offset + 1], source[offset + 2], source[offset + 3]);
     }
@@ -400,7 +397,7 @@ public final class IdRangeSet {
         set(count - 1, fromEpoch, fromIndex, toEpoch, toIndex);
     }
 
-    /** Whether no id lies between the end of one run and the start of the next. */
+    /** Whether there is no gap between the end of one range and the start of the next. */
     static boolean isTouching(long toEpoch, long toIndex, long fromEpoch, long fromIndex) {
         if (compare(fromEpoch, fromIndex, toEpoch, toIndex) <= 0) {
             return true;
@@ -414,7 +411,7 @@ public final class IdRangeSet {
         return head + range * STRIDE;
     }
 
-    /** Replaces the runs low..high-1 by room for others. The shorter side of the array is moved. */
+    /** Replaces the ranges low..high-1 with {@code slots} unset slots. Shifts the shorter side of the array. */
     private void replace(int low, int high, int slots) {
         int removedCount = high - low - slots;
         if (removedCount > 0 && low < count - high) {

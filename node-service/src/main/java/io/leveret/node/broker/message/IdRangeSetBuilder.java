@@ -3,14 +3,14 @@ package io.leveret.node.broker.message;
 import java.util.Arrays;
 
 /**
- * Collects ids or runs of ids in any order and builds a {@link IdRangeSet} from them. An id that follows the one before
- * extends its run. Any other id begins a new run, and {@link #build} sorts the runs once. So adding costs the same in
- * any order. The builder can be used again after {@link #build}.
+ * Builds a {@link IdRangeSet} from ids or id ranges in any order. An id that directly follows the previous one extends
+ * its range, and any other id starts a new range. {@link #build} sorts the ranges once, so the cost of adding does not
+ * depend on the order. The builder is reusable after {@link #build}.
  */
 public final class IdRangeSetBuilder {
     private static final int STRIDE = IdRangeSet.STRIDE;
     private static final int INITIAL_LENGTH = STRIDE;
-    /** A longer array is not reused for the next set. */
+    /** Maximum length of an array that is reused for the next set. */
     private static final int MAX_RETAINED_LENGTH = 8192 * STRIDE;
 
     private long[] ranges = new long[INITIAL_LENGTH];
@@ -47,12 +47,12 @@ public final class IdRangeSetBuilder {
         return length == 0;
     }
 
-    /** The number of runs so far, before they are sorted and joined. It determines the memory of the builder. */
+    /** Returns the number of ranges before sorting and coalescing, which determines the builder's memory use. */
     public int rangeCount() {
         return length / STRIDE;
     }
 
-    /** Builds the set of all added ids. Afterwards the builder is empty. */
+    /** Builds the set of all added ids, and resets the builder. */
     public IdRangeSet build() {
         if (!isSorted) {
             sort();
@@ -67,8 +67,8 @@ public final class IdRangeSetBuilder {
     }
 
     private void sort() {
-        // A merge sort over runs. It needs no boxing, and the usual input consists of a few sorted sequences, which
-        // take few passes.
+        // Natural merge sort: it needs no boxing, and typical input has only a few sorted sequences, so it takes few
+        // passes.
         long[] from = ranges;
         long[] to = new long[ranges.length];
         boolean isMerged = false;
@@ -125,7 +125,7 @@ public final class IdRangeSetBuilder {
         return array[a] < array[b] || (array[a] == array[b] && array[a + 1] < array[b + 1]);
     }
 
-    /** Joins runs of one epoch that overlap or touch. */
+    /** Merges overlapping or adjacent ranges within an epoch. */
     private void coalesce() {
         int writeOffset = STRIDE;
         for (int offset = STRIDE; offset < length; offset += STRIDE) {

@@ -3,11 +3,11 @@ package io.leveret.node.broker.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published message: exchange, routing key, raw properties and body. Immutable; the arrays are
- * owned by the message and never written. The same object is journalled, replicated and delivered.
+ * A published message: exchange, routing key, raw properties and body. Immutable; the arrays are owned by the message
+ * and never modified. The same object is journalled, replicated and delivered.
  */
 public final class Message {
-    /** A smaller body is cheaper to copy than to share. */
+    /** Minimum size of a shared body. A smaller one is cheaper to copy. */
     private static final int MIN_SHARED_BYTES = 1 << 10;
 
     /** Shared bodies are not batched on a link, so sharing must save at least this much. */
@@ -24,7 +24,8 @@ public final class Message {
     /**
      * @param header property flags and property list of the content header, exactly as on the wire (AMQP 0-9-1
      *     §4.2.6.1), without class, weight and body size
-     * @param isPersistent whether a durable queue stores it: delivery-mode is 2, or see {@link #asPersistent}
+     * @param isPersistent whether a durable queue stores it, because delivery-mode is 2 or through
+     *     {@link #asPersistent}
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
         this(exchange, routingKey, header, body, isPersistent, false, null);
@@ -48,24 +49,24 @@ public final class Message {
     }
 
     /**
-     * The same message with its origin. Replicas recognise a repeated publish by its origin, even if the message is not
+     * Returns a copy with the given origin id, by which replicas detect a repeated publish even if the message is not
      * on disk.
      */
     public Message withOrigin(@Nullable PublishId newOrigin) {
         return new Message(exchange, routingKey, header, body, isPersistent, isShared, newOrigin);
     }
 
-    /** The same message, to be stored whatever its delivery-mode. Its properties stay as they were published. */
+    /** Returns a copy that is stored regardless of its delivery-mode. Its properties are unchanged. */
     public Message asPersistent() {
         return new Message(exchange, routingKey, header, body, true, isShared, publishId);
     }
 
-    /** Whether the body should be {@link #asShared} if the message is routed to this many queues. */
+    /** Returns whether the body should be {@link #asShared} if the message is routed to this many queues. */
     public boolean isWorthSharing(int queueCount) {
         return body.length >= MIN_SHARED_BYTES && (queueCount - 1L) * body.length >= MIN_SAVED_BYTES;
     }
 
-    /** The same message, marked so that its body crosses each link once for all queues. The mark is not stored. */
+    /** Returns a copy whose body is sent over each link only once for all queues. This flag is not stored. */
     public Message asShared() {
         return new Message(exchange, routingKey, header, body, isPersistent, true, publishId);
     }
@@ -82,12 +83,12 @@ public final class Message {
         return routingKey;
     }
 
-    /** The encoded properties. They must not be changed. */
+    /** Returns the encoded properties, which must not be modified. */
     public byte[] header() {
         return header;
     }
 
-    /** The encoded body. It must not be changed. */
+    /** Returns the body, which must not be modified. */
     public byte[] body() {
         return body;
     }
@@ -96,12 +97,12 @@ public final class Message {
         return isPersistent;
     }
 
-    /** The publish that brought the message. Null outside of queues, and for a publish that is never repeated. */
+    /** Returns the id of the message's publish. Null outside of queues, and for a publish that is never resent. */
     public @Nullable PublishId origin() {
         return publishId;
     }
 
-    /** The approximate number of bytes in memory, for limits. */
+    /** Returns the approximate size in memory, for use in limits. */
     public int memoryBytes() {
         return 64 + header.length + body.length + 2 * (exchange.length() + routingKey.length());
     }

@@ -1,24 +1,23 @@
 package io.leveret.node.broker.message;
 
 /**
- * The id of an event of a queue, and of the message that the event published. Log order is id order.
+ * Identifies a queue event, and the message that a publish event added. Ids increase in log order.
  *
  * @param epoch the leadership in which the event was appended: cluster generation (high 16 bits) and counter
  * @param index 1, 2, 3 … within the epoch
  */
 public record MessageId(long epoch, long index) implements Comparable<MessageId> {
-    /** Lower than every id of a message. */
+    /** Lower than every message id. */
     public static final MessageId ZERO = new MessageId(0, 0);
 
-    /** Higher than every id of a message. */
+    /** Higher than every message id. */
     public static final MessageId LAST = new MessageId(Long.MAX_VALUE, 0);
 
-    /** The id after this one in its epoch. */
+    /** Returns the next id in the same epoch. */
     public MessageId next() {
         return new MessageId(epoch, index + 1);
     }
 
-    /** The lower of the two. */
     public MessageId min(MessageId other) {
         return compareTo(other) <= 0 ? this : other;
     }

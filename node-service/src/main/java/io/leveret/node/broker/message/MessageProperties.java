@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The properties of a message, which are decoded when they are needed. Decoded values are cached, so only one thread at
- * a time may use them.
- */
+/** The properties of a message, decoded lazily. Not thread-safe, because decoded values are cached. */
 public final class MessageProperties {
     /** The encoding of a message without properties. */
     public static final byte[] NONE = {0, 0};
@@ -37,7 +34,7 @@ public final class MessageProperties {
         return new MessageProperties(message.header());
     }
 
-    /** The headers, unmodifiable; empty if there are none. */
+    /** Returns the headers as an unmodifiable map, which is empty if there are none. */
     public Map<String, @Nullable Object> headers() {
         Map<String, @Nullable Object> decoded = headers;
         if (decoded == null) {
@@ -49,14 +46,14 @@ public final class MessageProperties {
         return decoded;
     }
 
-    /** The encoded elements of a header that is an array. Empty if the header is missing or has another type. */
+    /** Returns the encoded elements of an array header, or an empty list if it is missing or has another type. */
     public List<EncodedValue> headerElements(String name) {
         return index.has(Property.HEADERS)
                 ? FieldTableCodec.arrayElements(raw, index.headersStart(), index.headersLength(), name)
                 : List.of();
     }
 
-    /** All properties that are present, by their names in lower case, such as {@code delivery_mode}. */
+    /** Returns all properties that are present, keyed by lower-case name, such as {@code delivery_mode}. */
     public Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (Property property : Property.values()) {
@@ -80,7 +77,7 @@ public final class MessageProperties {
         return index.has(property);
     }
 
-    /** Any property that is a string; null if it is missing. */
+    /** Returns a string property, or null if it is absent. */
     public @Nullable String text(Property property) {
         return index.text(property);
     }
@@ -89,27 +86,27 @@ public final class MessageProperties {
         return index.text(Property.EXPIRATION);
     }
 
-    /** 1 is transient, 2 is persistent; -1 if it is missing. */
+    /** Returns 1 for transient, 2 for persistent, or -1 if absent. */
     public int deliveryMode() {
         return index.octet(Property.DELIVERY_MODE);
     }
 
-    /** The priority from 0 to 255; -1 if it is missing. */
+    /** Returns the priority from 0 to 255, or -1 if absent. */
     public int priority() {
         return index.octet(Property.PRIORITY);
     }
 
-    /** Seconds since 1970; null if it is missing. */
+    /** Returns the timestamp in epoch seconds, or null if absent. */
     public @Nullable Long timestamp() {
         return index.timestamp();
     }
 
-    /** The content of a string property, which need not be UTF-8, or of the headers. The property must be there. */
+    /** Returns the raw bytes of the headers or of a string property, which need not be UTF-8. It must be present. */
     public byte[] bytes(Property property) {
         return index.bytes(property);
     }
 
-    /** A builder with these properties. Those that are not changed keep their bytes. */
+    /** Returns a builder initialised with these properties. Unchanged ones keep their encoding. */
     public MessagePropertiesBuilder toBuilder() {
         return new MessagePropertiesBuilder(this);
     }

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the raw properties of a message, from nothing or by changing given ones. Properties that do not change keep
- * their bytes, because a message id, for example, need not be UTF-8.
+ * Builds the encoded properties of a message, from scratch or from existing ones. Unchanged properties keep their
+ * bytes, because a message id, for example, need not be UTF-8.
  */
 public final class MessagePropertiesBuilder {
     private final Map<Property, Object> values = new EnumMap<>(Property.class);
@@ -32,10 +32,10 @@ public final class MessagePropertiesBuilder {
     }
 
     /**
-     * Removes some headers and adds others. An added header replaces the one of the same name. All others keep their
-     * bytes, because clients may ask for the type of a number or a text.
+     * Removes some headers and adds others, replacing any of the same name. All other headers keep their bytes, because
+     * clients may depend on the exact type of a number or string.
      *
-     * @throws FieldTableException when the present headers cannot be read, or the type of an added one cannot be in a
+     * @throws FieldTableException if the existing headers are invalid, or an added value's type is not supported in a
      *     table
      */
     public MessagePropertiesBuilder changeHeaders(Set<String> removedNames, Map<String, ?> addedHeaders) {
@@ -46,7 +46,7 @@ public final class MessagePropertiesBuilder {
         return set(Property.HEADERS, FieldTableCodec.splice(existing, 0, existing.length, removedNames, addedHeaders));
     }
 
-    /** The encoded content of the headers; empty if there are none. */
+    /** Returns the encoded headers, or an empty array if there are none. */
     private byte[] encodedHeaders() {
         Object headers = values.get(Property.HEADERS);
         if (headers instanceof byte[] bytes) {
@@ -70,12 +70,12 @@ public final class MessagePropertiesBuilder {
         return set(Property.PRIORITY, priority < 0 ? null : priority);
     }
 
-    /** Sets the timestamp in seconds since 1970; null removes it. */
+    /** Sets the timestamp in epoch seconds; null removes it. */
     public MessagePropertiesBuilder timestamp(@Nullable Long seconds) {
         return set(Property.TIMESTAMP, seconds);
     }
 
-    /** Sets a property that is a string; null removes it. */
+    /** Sets a string property; null removes it. */
     public MessagePropertiesBuilder text(Property property, @Nullable String text) {
         switch (property) {
             case HEADERS, DELIVERY_MODE, PRIORITY, TIMESTAMP ->
@@ -90,9 +90,9 @@ public final class MessagePropertiesBuilder {
     }
 
     /**
-     * The bytes for {@link Message#header}.
+     * Encodes the properties for {@link Message#header}.
      *
-     * @throws FieldTableException when a text is longer than 255 bytes, or a header is of no type that a table can hold
+     * @throws FieldTableException if a string is longer than 255 bytes, or a header's type is not supported in a table
      */
     public byte[] toBytes() {
         ByteSink sink = new ByteSink();

@@ -2,7 +2,7 @@ package io.leveret.node.broker.message;
 
 import java.util.Locale;
 
-/** The properties of class basic, in the order of their flags and on the wire. */
+/** The message properties of AMQP's basic class, in flag order, which is also their wire order. */
 public enum Property {
     CONTENT_TYPE,
     CONTENT_ENCODING,
@@ -23,7 +23,7 @@ public enum Property {
 
     private final String externalName = name().toLowerCase(Locale.ROOT);
 
-    /** The name in JSON and in traces. */
+    /** Returns the name used in JSON and in traces. */
     public String externalName() {
         return externalName;
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of each property in the raw header of a message. Reusable, so that the hot path allocates nothing. Other
+ * Indexes the offset of each property in a raw content header. Reusable, so that the hot path does not allocate. Other
  * callers use {@link MessageProperties}.
  */
 public final class PropertyIndex {
@@ -20,10 +20,10 @@ public final class PropertyIndex {
     }
 
     /**
-     * Starts to read the properties of another message.
+     * Indexes the given header, replacing the previous one.
      *
-     * @param header as {@link Message#header} describes it
-     * @throws FieldTableException if the properties do not fill it exactly
+     * @param header the raw properties, as described by {@link Message#header}
+     * @throws FieldTableException if the properties do not fill the array exactly
      */
     public void index(byte[] header) {
         raw = header;
@@ -33,7 +33,7 @@ public final class PropertyIndex {
         }
         int flags = unsignedShort(0);
         int offset = 2;
-        // Bit 0 announces another word of flags, but all properties of class basic are in the first.
+        // Bit 0 means that another flag word follows, but all basic properties fit in the first.
         for (int flagWord = flags; (flagWord & 1) != 0; offset += 2) {
             requireBytes(offset, 2);
             flagWord = unsignedShort(offset);
@@ -60,9 +60,9 @@ public final class PropertyIndex {
     }
 
     /**
-     * Checks the headers, too, if there are any.
+     * Validates the headers table, if present.
      *
-     * @throws FieldTableException if they are not a valid table
+     * @throws FieldTableException if it is malformed
      */
     public void checkHeaders() {
         if (has(Property.HEADERS)) {
@@ -70,7 +70,7 @@ public final class PropertyIndex {
         }
     }
 
-    /** The encoded content of a string property or of the headers. The property must be there. */
+    /** Returns the encoded value of a string property or of the headers. The property must be present. */
     byte[] bytes(Property property) {
         int offset = offsets[property.ordinal()];
         return property == Property.HEADERS
@@ -78,26 +78,26 @@ public final class PropertyIndex {
                 : Arrays.copyOfRange(raw, offset + 1, offset + 1 + (raw[offset] & 0xff));
     }
 
-    /** A string property; null if it is missing. */
+    /** Returns a string property, or null if it is absent. */
     public @Nullable String text(Property property) {
         int offset = offsets[property.ordinal()];
         return offset == ABSENT ? null : new String(raw, offset + 1, raw[offset] & 0xff, StandardCharsets.UTF_8);
     }
 
-    /** A property of one byte as a number from 0 to 255; -1 if it is missing. */
+    /** Returns a single-byte property as a number from 0 to 255, or -1 if it is absent. */
     public int octet(Property property) {
         int offset = offsets[property.ordinal()];
         return offset == ABSENT ? ABSENT : raw[offset] & 0xff;
     }
 
-    /** Whether a string property is there and has this value, which is given in UTF-8. */
+    /** Whether a string property is present and equals the given UTF-8 bytes. */
     public boolean hasValue(Property property, byte[] expected) {
         int offset = offsets[property.ordinal()];
         return offset != ABSENT
                 && Arrays.equals(raw, offset + 1, offset + 1 + (raw[offset] & 0xff), expected, 0, expected.length);
     }
 
-    /** Seconds since 1970; null if it is missing. */
+    /** Returns the timestamp in seconds since the Unix epoch, or null if it is absent. */
     @Nullable
     Long timestamp() {
         int offset = offsets[Property.TIMESTAMP.ordinal()];
@@ -107,7 +107,7 @@ public final class PropertyIndex {
         return ((long) int32(offset) << 32) | (int32(offset + 4) & 0xffff_ffffL);
     }
 
-    /** The first byte of the content of the headers. They must be there. */
+    /** Returns the offset of the content of the headers table, which must be present. */
     int headersStart() {
         return offsets[Property.HEADERS.ordinal()] + 4;
     }

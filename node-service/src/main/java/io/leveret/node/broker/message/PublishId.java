@@ -1,25 +1,22 @@
 package io.leveret.node.broker.message;
 
 /**
- * Identifies a publish, so that a second copy of it is recognised.
+ * Identifies a publish, so that a duplicate can be detected.
  *
- * @param node the number that metadata gave to the node of the client's connection
- * @param boot that node's boot
- * @param channel a number for the channel, never used twice within a boot
- * @param number 1, 2, 3 … within the channel
+ * @param node the number that the metadata assigned to the node the client is connected to
+ * @param boot that node's boot number
+ * @param channel identifies the channel; never reused within a boot
+ * @param number the sequence number within the channel, starting at 1
  */
 public record PublishId(int node, long boot, long channel, long number) {
-    /**
-     * Used in place of a node number when the publish is a dead letter of another queue. Numbers of nodes begin with 1.
-     */
+    /** Replaces the node number in the id of a dead letter. Real node numbers start at 1. */
     public static final int DEAD_LETTER_NODE = 0;
 
     /**
-     * The origin of a dead letter. It is the same however often the letter is sent, and whichever node leads the
-     * source.
+     * Returns the id of a dead letter, which is stable across resends and leader changes of the source queue.
      *
-     * @param source the incarnation of the queue that it left
-     * @param id its id there
+     * @param source the incarnation of the source queue
+     * @param id the message's id in the source queue
      */
     public static PublishId ofDeadLetter(long source, MessageId id) {
         return new PublishId(DEAD_LETTER_NODE, source, id.epoch(), id.index());

@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link RecordWriter} wrote, from an array or in pieces. Any other bytes cause a {@link CodecException}. A
- * wrong length in them cannot make the reader take more memory than there are bytes.
+ * Reads the format of {@link RecordWriter} from an array or a stream of chunks. Malformed input causes a
+ * {@link CodecException}. A corrupt length cannot make the reader allocate more than the size of the input.
  */
 public final class RecordReader {
     private static final Supplier<ByteBuffer> NO_CHUNKS = () -> {
@@ -21,14 +21,14 @@ public final class RecordReader {
     };
 
     private final Supplier<ByteBuffer> chunks;
-    /** The number of bytes in the pieces that were not taken yet. */
+    /** The number of bytes in chunks that have not been fetched yet. */
     private long unfetchedBytes;
 
     private byte[] bytes;
     private int end;
     private int position;
 
-    /** The last bytes of the record, if they are in an array of their own. They count as {@link #unfetchedBytes}. */
+    /** The last bytes of the record, if they are in a separate array. Included in {@link #unfetchedBytes}. */
     private byte @Nullable [] trailer;
 
     public RecordReader(byte[] bytes, int offset, int length) {
@@ -39,10 +39,10 @@ public final class RecordReader {
     }
 
     /**
-     * A reader that keeps one piece at a time in memory.
+     * Creates a streaming reader that keeps one chunk at a time in memory.
      *
-     * @param length number of bytes in all pieces
-     * @param chunks returns the next piece, which is not empty; asked only while bytes are left
+     * @param length the total size of all chunks
+     * @param chunks supplies the next non-empty chunk; only called while bytes remain
      */
     public RecordReader(long length, Supplier<ByteBuffer> chunks) {
         this.chunks = chunks;
@@ -55,9 +55,9 @@ public final class RecordReader {
     }
 
     /**
-     * A reader of what {@link RecordWriter#finishWithChecksum} gave.
+     * Creates a reader for the output of {@link RecordWriter#finishWithChecksum}.
      *
-     * @throws CodecException when the check sum does not fit
+     * @throws CodecException if the checksum does not match
      */
     public static RecordReader ofChecksummed(byte[] checksummed) {
         int length = checksummed.length - Integer.BYTES;
@@ -75,7 +75,7 @@ public final class RecordReader {
     /**
      * Appends an array to the record. It must be read by one call of {@link #getRaw}, which returns it without a copy.
      *
-     * @param trailingBytes null appends nothing
+     * @param trailingBytes the array, or null to append nothing
      * @return this reader
      */
     public RecordReader withTrailer(byte @Nullable [] trailingBytes) {
@@ -93,7 +93,7 @@ public final class RecordReader {
         return result;
     }
 
-    /** A reader for the next bytes. This reader continues after them. */
+    /** Returns a reader for the next {@code length} bytes, and advances this reader past them. */
     public RecordReader slice(int length) {
         if (trailer != null && length == remaining()) {
             return slice(end - position).withTrailer(takeTrailer());
@@ -106,7 +106,7 @@ public final class RecordReader {
         return unfetchedBytes + end - position;
     }
 
-    /** Makes sure that the next bytes are in the array. */
+    /** Ensures that the next {@code count} bytes are in the array. */
     private void require(long count) {
         if (count > end - position) {
             if (count > remaining()) {
@@ -116,7 +116,7 @@ public final class RecordReader {
         }
     }
 
-    /** Parts may still use the array, so the next pieces get one of their own. */
+    /** Fetches chunks into a new array, because slices may still use the current one. */
     private void fetchChunks(int count) {
         byte[] combined = Arrays.copyOfRange(bytes, position, end);
         int filled = combined.length;
@@ -161,9 +161,9 @@ public final class RecordReader {
     }
 
     /**
-     * Skips bytes.
+     * Skips {@code count} bytes.
      *
-     * @return where they begin in the array, which may be another one than before
+     * @return their offset in the array, which this call may have replaced
      */
     private int skip(int count) {
         require(count);
@@ -189,8 +189,8 @@ public final class RecordReader {
     }
 
     /**
-     * Reads the number of following elements. Each has at least one byte, so a higher number than there are bytes left
-     * is refused. This bounds the memory that damaged input can request.
+     * Reads an element count. Each element takes at least one byte, so a count above the number of remaining bytes is
+     * rejected. This limits the memory that corrupt input can allocate.
      */
     public int getCount() {
         long value = getVarint();
@@ -248,7 +248,6 @@ public final class RecordReader {
         return getRaw(getCount());
     }
 
-    /** Reads this number of bytes. */
     public byte[] getRaw(int count) {
         if (count < 0) {
             throw new CodecException("invalid length " + count);
@@ -279,7 +278,7 @@ public final class RecordReader {
         return getFlag() ? getText() : null;
     }
 
-    /** Reads a constant of an enum, which is stored as one byte with its ordinal. */
+    /** Reads an enum constant, stored as its ordinal in one byte. */
     public <E extends Enum<E>> E getEnum(E[] constants) {
         int ordinal = getByte();
         if (ordinal >= constants.length) {
@@ -288,7 +287,7 @@ public final class RecordReader {
         return constants[ordinal];
     }
 
-    /** Checks that everything was read. A longer record comes from an unknown version. */
+    /** Checks that the whole record was read. Trailing bytes indicate an unknown format version. */
     public void expectEnd() {
         if (remaining() != 0) {
             throw new CodecException(remaining() + " unexpected trailing bytes");

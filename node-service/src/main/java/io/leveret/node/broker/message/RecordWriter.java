@@ -10,9 +10,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing array of bytes with the forms that our records are made of. Numbers of fixed width are big-endian, text is UTF-8.
- * Reusable: {@link #reset()} keeps the memory. A writer with a sink hands its bytes on in pieces, so that the whole may
- * be larger than memory. One thread.
+ * A growable byte buffer that encodes the primitives of the record formats. Fixed-width numbers are big-endian, and
+ * strings are UTF-8. Reusable: {@link #reset()} keeps the array. A writer with a sink emits its bytes in chunks, so the
+ * output may be larger than memory. Not thread-safe.
  */
 public final class RecordWriter {
     private static final int INITIAL_CAPACITY = 256;
@@ -32,10 +32,10 @@ public final class RecordWriter {
     }
 
     /**
-     * A writer that keeps at most one piece in memory. Call {@link #flush} at the end.
+     * Creates a streaming writer that buffers at most one chunk. Call {@link #flush} at the end.
      *
-     * @param chunkBytes the maximum size of a piece, unless a single array is larger
-     * @param sink gets the pieces in order; each is valid during the call only
+     * @param chunkBytes the maximum chunk size; a single array may exceed it
+     * @param sink receives the chunks in order; each is only valid during the call
      */
     public RecordWriter(int chunkBytes, Consumer<ByteBuffer> sink) {
         this(new byte[Math.min(chunkBytes, INITIAL_CAPACITY)], chunkBytes, sink);
@@ -47,7 +47,7 @@ public final class RecordWriter {
         this.sink = sink;
     }
 
-    /** Hands the last piece to the sink, if there is one. */
+    /** Passes the buffered bytes to the sink, if there is one. */
     public void flush() {
         if (sink != null && length > 0) {
             sink.accept(view());
@@ -59,12 +59,12 @@ public final class RecordWriter {
         length = 0;
     }
 
-    /** The number of written bytes, without those that the sink has. */
+    /** Returns the number of bytes written, excluding those already flushed to the sink. */
     public int length() {
         return length;
     }
 
-    /** The written bytes, without a copy. They are valid until the next write. */
+    /** Returns the written bytes without copying them. The view is valid until the next write. */
     public ByteBuffer view() {
         return ByteBuffer.wrap(bytes, 0, length);
     }
@@ -73,7 +73,7 @@ public final class RecordWriter {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** The written bytes, followed by their CRC-32C. */
+    /** Appends the CRC-32C of the written bytes, and returns a copy of the result. */
     public byte[] finishWithChecksum() {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
@@ -102,10 +102,7 @@ public final class RecordWriter {
         length += Long.BYTES;
     }
 
-    /**
-     * Writes an unsigned number with seven bits in each byte, the lowest bits first. So small numbers are short, and
-     * all 64 bits can be used.
-     */
+    /** Writes an unsigned 64-bit varint: seven bits per byte, least significant first. */
     public void putVarint(long value) {
         ensureCapacity(10);
         long remainingBits = value;
@@ -122,8 +119,8 @@ public final class RecordWriter {
     }
 
     /**
-     * Writes the runs of a set, each as the difference to the run before. Runs of one epoch that are close together
-     * take two or three bytes.
+     * Writes the ranges of a set, each delta-encoded against the previous one. Nearby ranges in the same epoch take two
+     * or three bytes.
      */
     public void putRanges(IdRangeSet ids) {
         putVarint(ids.rangeCount());
@@ -138,7 +135,7 @@ public final class RecordWriter {
         });
     }
 
-    /** Writes the number of elements, and each of them. */
+    /** Writes the element count, followed by the elements. */
     public <T> void putList(Collection<T> elements, BiConsumer<RecordWriter, T> elementWriter) {
         putVarint(elements.size());
         elements.forEach(each -> elementWriter.accept(this, each));
@@ -166,14 +163,14 @@ public final class RecordWriter {
         putBytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Writes a text of at most 255 bytes, after one byte with their number. */
+    /** Writes a string of at most 255 bytes, prefixed by a one-byte length. */
     public void putShortText(String value) {
         byte[] text = value.getBytes(StandardCharsets.UTF_8);
         putByte(text.length);
         putRaw(text, 0, text.length);
     }
 
-    /** Writes a flag, and the text if there is one. */
+    /** Writes a presence flag, followed by the string unless it is null. */
     public void putOptionalText(@Nullable String value) {
         putFlag(value != null);
         if (value != null) {
@@ -192,7 +189,7 @@ public final class RecordWriter {
             flush();
         }
         if (bytes.length - length < extraBytes) {
-            // Doubling a large array would need more memory than a small heap has.
+            // Doubling a large array could exhaust a small heap.
             int growth = bytes.length < MAX_DOUBLING_BYTES ? bytes.length : bytes.length / 4;
             bytes = Arrays.copyOf(bytes, Math.max(length + extraBytes, bytes.length + growth));
         }

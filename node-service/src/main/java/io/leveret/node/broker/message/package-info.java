@@ -1,4 +1,4 @@
-/** A message with its properties and body, and sets of message ids. */
+/** Messages with their properties and bodies, and sets of message ids. */
 @NullMarked
 package io.leveret.node.broker.message;
 

@@ -20,9 +20,9 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the queues for the messages of one move, and their limits. One thread. */
+/** Resolves the destination queues of a move's messages, and the limits of those queues. Not thread-safe. */
 final class DestinationResolver {
-    /** Stands for a caller without a connection, who may use no exclusive queue. */
+    /** Connection id of a caller that has no connection, and so cannot use exclusive queues. */
     private static final String NO_CONNECTION = "";
 
     private final VirtualHost vhost;
@@ -44,10 +44,10 @@ final class DestinationResolver {
     }
 
     /**
-     * Where a message goes.
+     * The result of routing one message.
      *
-     * @param message as the queues get it
-     * @param failureReason why it goes nowhere; null if there are queues
+     * @param message the message as the queues will receive it
+     * @param failureReason the reason why the message cannot be moved; null if it has destination queues
      */
     record MoveRoute(
             Message message,
@@ -80,7 +80,7 @@ final class DestinationResolver {
                         : DeadLetterConverter.asRejectedTo(destination, message, source, clock.currentTimeMillis()));
     }
 
-    /** Passes no exchange, so neither bindings nor a CC header add other queues. */
+    /** Bypasses the exchanges, so that neither bindings nor a CC header add other queues. */
     private MoveRoute routeToQueue(String name, Message message) {
         if (QueueKind.of(name).isInternal()) {
             return MoveRoute.failed(message, "queue '" + name + "' is internal");
@@ -114,14 +114,14 @@ final class DestinationResolver {
         }
     }
 
-    /** Whether all queues of the way still exist. A deleted queue confirms everything. */
+    /** Whether all queues of the route still exist. Needed because a deleted queue confirms every publish. */
     boolean allQueuesExist(MoveRoute route) {
         return vhost.refreshHandles(new RoutedMessage(route.message, route.queues))
                 .queues()
                 .equals(route.queues);
     }
 
-    /** Also true if another queue has its name now. */
+    /** Whether the queue was deleted, even if it has since been redeclared. */
     boolean isDeleted(QueueHandle queue) {
         return !queue.equals(vhost.findQueue(queue.name().value(), NO_CONNECTION));
     }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One move, round by round. A message is acked only after all its destinations have confirmed it. So whatever fails,
- * it is in its queue, or in the destinations, or in both.
+ * Runs one move, in batches. A message is acked only after all its destinations have confirmed it, so after any failure
+ * it is in the source queue, in the destinations, or in both.
  *
  * <pre>
  * take ──► publish ──► ack the confirmed ones ──► wait until the acks are committed ──┐
@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *  └──────────────────────────────────────────────────────────────────────────────────┘
  * </pre>
  *
- * <p>Messages that cannot move stay unacked until the end, so that those behind them get their turn. Owned by the
- * executor of its publisher.
+ * <p>Messages that cannot be moved stay unacked until the move ends, so that they do not block later ones. Owned by the
+ * publisher's executor.
  */
 final class MessageMove {
     private static final Logger LOG = LoggerFactory.getLogger(MessageMove.class);
@@ -52,7 +52,9 @@ final class MessageMove {
     private MoveSource moveSource;
     private boolean isCancelled;
 
-    /** @param permissionCheck why the author may not move these messages any more; null while the author may */
+    /**
+     * @param permissionCheck supplies the reason why the user may no longer move these messages, or null if permitted
+     */
     MessageMove(
             QueueHandle source,
             DestinationResolver resolver,
@@ -72,12 +74,15 @@ final class MessageMove {
         this.moveSource = new MoveSource(source, executor, memory);
     }
 
-    /** Any thread. */
+    /** Starts the move. May be called from any thread. */
     void start() {
         executor.execute(this::open);
     }
 
-    /** Any thread. A round that is published already is completed, so that no message is in two queues. */
+    /**
+     * Cancels the move. A batch that is already published is completed, so that no message ends up in two queues. May
+     * be called from any thread.
+     */
     void cancel() {
         executor.execute(() -> {
             isCancelled = true;
@@ -85,12 +90,12 @@ final class MessageMove {
         });
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     boolean hasSource(QueueName queue) {
         return source.name().equals(queue);
     }
 
-    /** Any thread. */
+    /** Returns the latest progress. May be called from any thread. */
     MoveView view() {
         return counters.view();
     }
@@ -164,7 +169,7 @@ final class MessageMove {
         });
     }
 
-    /** A failure of the stage or of the step ends this move, and harms nothing else on the executor. */
+    /** Runs the step when the stage completes. A failure of either ends this move, and affects nothing else. */
     private <T> void whenDone(CompletionStage<T> stage, Consumer<T> step) {
         stage.thenAcceptAsync(step, executor)
                 .whenCompleteAsync(

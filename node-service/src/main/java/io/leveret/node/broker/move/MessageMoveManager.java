@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moves that this node runs, and the last ones that have ended. They are only in memory. Any thread but an event
+ * Tracks this node's running and recently finished moves, in memory only. May be called from any thread except an event
  * loop. Bound: {@link #MAX_RUNNING_MOVES} and {@link #MAX_TRACKED_MOVES}.
  */
 public final class MessageMoveManager {
@@ -42,12 +42,12 @@ public final class MessageMoveManager {
     }
 
     /**
-     * Starts a move. The caller has checked the request and the user's permissions.
+     * Starts a move. The caller must have validated the request and the user's permissions.
      *
-     * @param readyCount how many messages are ready in the source
-     * @param loop best that of the source's leader, because each message is asked for singly
-     * @param permissionCheck asked before each round: why the author may not go on; null if the author may
-     * @throws BrokerException when this queue has a running move, or this node has too many
+     * @param readyCount the number of ready messages in the source queue
+     * @param loop preferably the loop of the source's leader, because messages are fetched one at a time
+     * @param permissionCheck called before each batch; returns the reason to stop the user's move, or null to continue
+     * @throws BrokerException if the queue already has a running move, or this node has too many
      */
     public synchronized MoveView start(
             VirtualHost vhost,
@@ -85,7 +85,7 @@ public final class MessageMoveManager {
                 BrokerException.Kind.RESOURCE_LOCKED, reason + ". Wait for a move to finish, or cancel it");
     }
 
-    /** The moves from a queue, the oldest first. */
+    /** Returns the moves from a queue, oldest first. */
     public synchronized List<MoveView> movesFrom(QueueName queue) {
         return moves.stream()
                 .filter(move -> move.hasSource(queue))
@@ -93,7 +93,7 @@ public final class MessageMoveManager {
                 .toList();
     }
 
-    /** Lets the running move from a queue end soon, if there is one. */
+    /** Requests cancellation of the queue's running move, if any. */
     public synchronized void cancel(QueueName queue) {
         moves.stream().filter(move -> move.hasSource(queue)).forEach(MessageMove::cancel);
     }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The figures of a move. Its executor writes them, and any thread reads the last {@link #view}. */
+/** Tracks the progress of a move. Written by the move's executor; any thread may read the latest {@link #view}. */
 final class MoveCounters {
-    /** Headers name the queues, so there may be as many as messages. Further ones are counted together. */
+    /** Maximum keys per map, as headers may name a different queue for every message. The rest share one entry. */
     private static final int MAX_KEYS = 50;
 
     private final String id;
@@ -24,7 +24,7 @@ final class MoveCounters {
     private long movedCount;
     private volatile MoveView view;
 
-    /** @param initialReadyCount the messages that are ready at the start */
+    /** @param initialReadyCount the number of ready messages when the move starts */
     MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, long initialReadyCount) {
         this.id = id;
         this.node = node;
@@ -36,7 +36,10 @@ final class MoveCounters {
         updateView(MoveView.RUNNING, null);
     }
 
-    /** How many messages may still be taken. No more are taken than were ready, so a move ends although its queue refills. */
+    /**
+     * Returns how many more messages may be fetched. The total is capped at the initial ready count, so a move
+     * terminates even if its queue refills.
+     */
     long remaining() {
         long skippedCount =
                 skippedByReason.values().stream().mapToLong(Long::longValue).sum();
@@ -52,7 +55,7 @@ final class MoveCounters {
         increment(skippedByReason, reason);
     }
 
-    /** A new leader delivers the kept messages again, and they must not count twice. */
+    /** Resets the skipped counts. A new leader redelivers those messages, and they must not be counted twice. */
     void resetSkipped() {
         skippedByReason.clear();
     }
@@ -61,7 +64,7 @@ final class MoveCounters {
         counts.merge(counts.size() < MAX_KEYS || counts.containsKey(key) ? key : "(others)", 1L, Long::sum);
     }
 
-    /** Makes the present figures visible. */
+    /** Publishes a snapshot of the current counts. */
     void updateView(String state, @Nullable String reason) {
         view = new MoveView(
                 id,

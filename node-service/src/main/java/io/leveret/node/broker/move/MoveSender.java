@@ -16,17 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Publishes the rounds of a move. A queue that is full or refuses a message gets no later ones, because they would
- * overtake it. Owned by the executor of its publisher.
+ * Publishes the batches of a move. Once a queue is full or refuses a message, it receives no later messages, because
+ * they would overtake that one. Owned by the publisher's executor.
  */
 final class MoveSender {
     private final DestinationResolver resolver;
     private final ConfirmAggregator confirms;
 
-    /** The queues that get nothing more, with the reason. */
+    /** The queues that receive no more messages, each with the reason. */
     private final Map<QueueHandle, String> excludedQueues = new HashMap<>();
 
-    /** The queues of this round that have a length limit. */
+    /** The fill level of each destination in this batch that has a length limit. */
     private final Map<QueueHandle, FillLevel> fillLevels = new HashMap<>();
 
     MoveSender(DestinationResolver resolver, ConfirmAggregator confirms) {
@@ -34,7 +34,7 @@ final class MoveSender {
         this.confirms = confirms;
     }
 
-    /** @param route without an obstacle only if all its queues have confirmed the message */
+    /** @param route has no failure reason only if all its queues have confirmed the message */
     record SendResult(Delivery delivery, MoveRoute route) {}
 
     private record FillLevel(QueueSettings settings, long messages, long bytes) {
@@ -47,7 +47,7 @@ final class MoveSender {
         }
     }
 
-    /** Completes when every message has its answers. */
+    /** Publishes a batch. The stage completes when every message has been confirmed or has failed. */
     CompletionStage<List<SendResult>> send(List<Delivery> batch) {
         List<MoveRoute> routes;
         try {
@@ -55,7 +55,7 @@ final class MoveSender {
                     .map(delivery -> resolver.resolve(delivery.message()))
                     .toList();
         } catch (StaleDefinitionsException e) {
-            // A failure only means that the wait goes on.
+            // Ignore a failure: the retry waits again.
             return resolver.publishPath()
                     .whenCurrent()
                     .handle((current, failure) -> batch)
@@ -78,7 +78,7 @@ final class MoveSender {
                         confirms.executor());
     }
 
-    /** A full queue may confirm a message and drop another one for it. So the room is measured before. */
+    /** Fetches the queue's length up front, because a full queue may confirm a message and drop an older one. */
     private CompletableFuture<QueueHandle> fetchFillLevel(QueueHandle queue) {
         QueueSettings settings = resolver.settings(queue.name());
         if (excludedQueues.containsKey(queue) || settings.allows(QueueSettings.UNLIMITED, QueueSettings.UNLIMITED)) {

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes messages from one leader of a queue, as basic.get does. A consumer would not do: an exclusive or single active
- * one keeps it out, and its end would delete an auto-delete queue.
+ * Fetches messages from one leader of a queue, like basic.get. A consumer would not work: an exclusive or single active
+ * consumer would lock it out, and cancelling it would delete an auto-delete queue.
  *
- * <p>Owned by its executor. Bound: one round of messages, and an id for each message that is not acked.
+ * <p>Owned by its executor. Bound: one batch of messages, and one id per unacked message.
  */
 final class MoveSource implements Subscriber {
-    /** A round waits for two commits, which so many messages share. */
+    /** Maximum messages per batch. Each batch waits for two commits, so a large batch amortises that cost. */
     private static final int MAX_BATCH_MESSAGES = 1_000;
 
-    /** Lets the loop serve its sockets while many messages are given back. */
+    /** Pause that lets the event loop serve its sockets while many messages are being returned to the queue. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final SubscriptionOptions OPTIONS =
@@ -42,12 +42,12 @@ final class MoveSource implements Subscriber {
     private final List<Delivery> batch = new ArrayList<>();
     private CompletableFuture<Boolean> batchComplete = new CompletableFuture<>();
     private @Nullable Subscription subscription;
-    /** Stands for the size of the next delivery, which the queue does not tell. */
+    /** Size of the last delivery, used as an estimate because the size of the next one is not known. */
     private int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
     private boolean isLeaderGone;
 
-    /** @param memory takes each message of a round; its owner releases them */
+    /** @param memory charged for each message of a batch; the caller releases it */
     MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
         this.memory = memory;
         this.queue = queue;
@@ -65,7 +65,7 @@ final class MoveSource implements Subscriber {
         return Objects.requireNonNull(subscription, "not open");
     }
 
-    /** Whether the leader has changed. The next one has made all unacked messages ready again. */
+    /** Whether the leader has changed, in which case all unacked messages are ready again. */
     boolean isLeaderGone() {
         return isLeaderGone;
     }
@@ -74,7 +74,7 @@ final class MoveSource implements Subscriber {
         return memory.fits(lastMessageBytes);
     }
 
-    /** The next round, of so many messages at most. It is empty when no message is ready. */
+    /** Fetches the next batch of at most {@code maxMessages} messages. The batch is empty if no message is ready. */
     CompletionStage<List<Delivery>> fetchBatch(long maxMessages) {
         batchComplete = new CompletableFuture<>();
 
@@ -104,12 +104,12 @@ final class MoveSource implements Subscriber {
                         executor);
     }
 
-    /** Ends the round with the messages that it has, also if the leader does not answer. */
+    /** Completes the batch with the messages fetched so far, even if the leader does not respond. */
     void completeBatch() {
         batchComplete.complete(true);
     }
 
-    /** Acks deliveries. @return their ids, by which a later leader knows them, too */
+    /** Acks the deliveries and returns their message ids, which remain valid under a later leader. */
     IdRangeSet ack(List<Delivery> deliveries) {
         IdRangeSetBuilder ids = new IdRangeSetBuilder();
         for (Delivery delivery : deliveries) {
@@ -120,7 +120,10 @@ final class MoveSource implements Subscriber {
         return ids.build();
     }
 
-    /** Returns the unacked messages to their places. They are not marked, and no delivery limit counts the return. */
+    /**
+     * Returns the unacked messages to their original positions, without marking them as redelivered or counting towards
+     * a delivery limit.
+     */
     void close(Runnable onClosed) {
         batch.clear();
         if (subscription == null) {

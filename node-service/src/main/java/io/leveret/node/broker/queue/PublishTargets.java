@@ -4,8 +4,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The queues that a publisher has sent to, which must hear when it closes. One thread. Bound: twice as many as have
- * existed at a time.
+ * Tracks the queues to notify when a publisher closes. Not thread-safe. Bound: twice the peak number of those queues
+ * that exist at the same time.
  */
 public final class PublishTargets {
     private static final int MIN_PRUNE_THRESHOLD = 16;
@@ -20,7 +20,7 @@ public final class PublishTargets {
         }
     }
 
-    /** Tells the queues that the publisher has closed, and forgets them. */
+    /** Notifies the queues that the publisher has closed, and clears the set. */
     public void close(Publisher publisher) {
         queues.forEach(handle -> handle.onPublisherClosed(publisher));
         queues.clear();

@@ -1,10 +1,10 @@
 package io.leveret.node.broker.queue;
 
 /**
- * Whether the consumers of a queue wait for messages. Consumers with a negative priority do not count: they take only
- * what others leave, and messages that are fetched for them would be fetched back.
+ * Describes the demand for messages from a queue's consumers. Consumers with a negative priority are excluded: they
+ * take only what others leave, and messages fetched for them would be fetched back again.
  *
- * @param ready messages that wait for a consumer
+ * @param ready the number of ready messages
  * @param hasCapacity whether a consumer could take a message now
  */
 public record QueueDemand(long ready, int consumers, boolean hasCapacity) {}

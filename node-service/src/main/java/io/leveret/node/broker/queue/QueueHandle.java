@@ -8,81 +8,85 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue as a channel sees it, whichever node leads it. The handle keeps publishes until they are answered and sends
- * them to each new leader in their order: see docs/internals/replication.md, "Failover as a client sees it". Stages
- * complete on any thread. They fail with {@link QueueUnavailableException} when the queue has no leader.
+ * A channel's interface to a queue, regardless of which node leads it. The handle retains publishes until they are
+ * confirmed or refused, and resends them in order to each new leader: see docs/internals/replication.md,
+ * "Failover as a client sees it". Stages may complete on any thread. They fail with {@link QueueUnavailableException}
+ * when the queue has no leader.
  */
 public interface QueueHandle {
     QueueName name();
 
-    /** Whether the queue was deleted. One that is declared again has another handle. Any thread. */
+    /** Whether the queue was deleted. A redeclared queue has a new handle. May be called from any thread. */
     boolean isDeleted();
 
-    /** Whether a publish would probably wait long: the queue has no leader, or its leader has stopped responding. Thread-safe. */
+    /**
+     * Whether a publish is likely to be delayed because the queue has no leader, or its leader is unresponsive. May be
+     * called from any thread.
+     */
     default boolean isStalled() {
         return false;
     }
 
-    /** Called on the publisher's executor. One answer follows, now or later. */
+    /** Publishes a message. Called on the publisher's executor. One result follows, possibly during this call. */
     void publish(Publisher publisher, long number, Message message);
 
     /**
-     * Publishes a message that the queue may have delivered already. It is marked as redelivered. So is a dead letter after
-     * a refusal, and what another broker has delivered to a bridge for the second time.
+     * Publishes a message that may have been delivered before, and marks it as redelivered. Also used for a dead letter
+     * that is retried after a refusal, and for a message that another broker redelivered to a bridge.
      */
     void publishRedelivered(Publisher publisher, long number, Message message);
 
     /**
-     * Acks messages of a transaction by their ids, whichever node leads now. One answer follows, as to a publish. It is
-     * positive once this ack, and everything that the channel sent to the queue before, is on disk. It is negative if
-     * the leader cannot promise that the messages are gone. Called on the publisher's executor.
+     * Acks the messages of a transaction by id, regardless of the current leader. Exactly one result follows, as for a
+     * publish. It is positive once this ack and everything the channel sent to the queue earlier are on disk, and
+     * negative if the leader cannot guarantee that the messages are removed. Called on the publisher's executor.
      *
-     * @param number of the channel, as a publish has one
-     * @param ids may be empty: then the answer covers only what the channel sent before
+     * @param number a sequence number of the channel, as for a publish
+     * @param ids may be empty, in which case the result covers only what the channel sent earlier
      */
     void settle(Publisher publisher, long number, IdRangeSet ids);
 
     /**
-     * The channel closed. Its publishes are still answered and take memory until then. They are dropped if the publisher
-     * {@link Publisher#isResentByOthers() is continued by others}.
+     * Called when the publisher closes. Its pending publishes still complete, and hold memory until then. They are
+     * dropped if they will be {@link Publisher#isResentByOthers() resent by another publisher}.
      */
     void onPublisherClosed(Publisher publisher);
 
     /**
-     * Dead letters of this publisher have left their source for good: no copy of them comes again. Called on the
-     * publisher's executor; may be lost.
+     * Reports that dead letters of this publisher have permanently left their source queue and will not be resent.
+     * Called on the publisher's executor. The report may be lost.
      *
-     * @param floor all older dead letters have left, too
+     * @param floor all dead letters before this id have also left
      */
     void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
 
     /**
-     * Opens a subscription; deliveries may come before the stage completes. Fails with {@link
-     * SubscriptionRefusedException} when another consumer is exclusive, or this one wants to be and others exist.
+     * Opens a subscription. Deliveries may arrive before the stage completes. Fails with
+     * {@link SubscriptionRefusedException} if another consumer is exclusive, or this one is exclusive and others exist.
      */
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options);
 
     /**
-     * Takes one message for a passive subscription: a delivery to its subscriber, then the answer; with an empty queue
-     * the answer alone.
+     * Fetches one message for a passive subscription. The message, if any, is delivered to the subscriber before the
+     * stage completes.
      *
-     * @return messages left ready, or -1 when the queue was empty
+     * @return the number of ready messages remaining, or -1 if the queue was empty
      */
     CompletionStage<Long> get(Subscription subscription);
 
     CompletionStage<QueueCounts> counts();
 
     /**
-     * Whether consumers wait for messages. Does not count as use of the queue.
+     * Returns the consumers' demand for messages. Does not count as use of the queue.
      *
-     * @param onConsumersGone runs once on the queue's executor when the last of the consumers that count has left,
-     *     but only if this node leads the queue
+     * @param onConsumersGone runs once on the queue's executor when the last consumer with a non-negative priority has
+     *     left, but only if this node leads the queue
      */
     CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
 
-    /** Removes the ready messages. @return how many */
+    /** Removes the ready messages, and returns their number. */
     CompletionStage<Long> purge();
 
-    /** The figures for listings, or null while the leader does not answer. */
+    /** Returns the statistics for listings, or null if the leader does not respond. */
     CompletionStage<@Nullable QueueStatistics> statistics();
 }

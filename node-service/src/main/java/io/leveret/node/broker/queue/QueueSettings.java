@@ -7,19 +7,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a queue from its arguments and policies, as its leader needs them.
+ * The effective settings of a queue, derived from its arguments and policies.
  *
- * @param maxLength ready messages, or {@link #UNLIMITED}
- * @param maxLengthBytes bytes of their bodies, or {@link #UNLIMITED}
- * @param isSingleActive one consumer at a time gets deliveries: the one that came first
- * @param maxPriority priorities above count as this; 0: messages have none
+ * @param maxLength maximum number of ready messages, or {@link #UNLIMITED}
+ * @param maxLengthBytes maximum total body size of the ready messages, or {@link #UNLIMITED}
+ * @param isSingleActive whether only one consumer at a time receives deliveries, initially the first to subscribe
+ * @param maxPriority higher priorities are capped to this value; 0 disables priorities
  * @param messageTtlMillis how long a message may wait, or {@link #UNLIMITED}
  * @param expiresMillis how long the queue may be unused, or {@link #UNLIMITED}
  * @param hasDeadLetterExchange whether there is a dead-letter exchange
  * @param isAtLeastOnce whether a message stays in the queue until all dead-letter targets have it
- * @param deliveryLimit how often a message may come back from consumers, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for
- *     classic queues
- * @param isDelayQueue whether each message leaves when its delay is over, also from the middle of the queue
+ * @param deliveryLimit how often a message may be requeued, or {@link #UNLIMITED}; {@link #NOT_COUNTED} for classic
+ *     queues
+ * @param isDelayQueue whether each message leaves when its delay has elapsed, even from the middle of the queue
  */
 public record QueueSettings(
         long maxLength,
@@ -33,14 +33,12 @@ public record QueueSettings(
         boolean isAtLeastOnce,
         long deliveryLimit,
         boolean isDelayQueue) {
-    /** There is no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
-    /** Nobody asks how often messages come back. */
+    /** Delivery limit of a queue that does not count requeues. */
     public static final long NOT_COUNTED = -1;
-    /** A queue without arguments and policy. */
+    /** The settings of a queue with no arguments or policy. */
     public static final QueueSettings NONE = of(Map.of(), Map.of());
 
-    /** The highest valid priority. */
     public static final int MAX_PRIORITY = 255;
 
     /** What happens to publishes when the queue is full. */
@@ -52,13 +50,14 @@ public record QueueSettings(
     }
 
     /**
-     * The settings from a queue's arguments (x-…) and the merged definition of its policies. {@link PolicyPrecedence} decides between them. All values were validated when they were declared.
+     * Derives the settings from a queue's arguments (x-…) and the merged definition of its policies.
+     * {@link PolicyPrecedence} resolves conflicts. All values were validated when they were declared.
      */
     public static QueueSettings of(QueueDefinition queue, Map<String, Object> policy) {
         return of(queue.arguments(), policy, DelayQueue.isDelayQueue(queue));
     }
 
-    /** The same for an ordinary queue with these arguments. */
+    /** Derives the settings of an ordinary queue from the given arguments and policy. */
     public static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy) {
         return of(arguments, policy, false);
     }
@@ -99,7 +98,7 @@ public record QueueSettings(
         return value instanceof Number ? ((Number) value).longValue() : defaultValue;
     }
 
-    /** The same settings for a queue of any length. */
+    /** Returns a copy without the length limits. */
     public QueueSettings withoutLengthLimits() {
         return new QueueSettings(
                 UNLIMITED,
@@ -115,7 +114,7 @@ public record QueueSettings(
                 isDelayQueue);
     }
 
-    /** Whether so many ready messages, with bodies of so many bytes, are within the limits. */
+    /** Whether the given number of ready messages and total body size are within the limits. */
     public boolean allows(long messages, long bytes) {
         return messages <= maxLength && bytes <= maxLengthBytes;
     }

@@ -4,13 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Figures of one queue, read by its owner at one moment. Counters grow from the start of the leadership.
+ * A snapshot of a queue's statistics, taken on its executor. Counters start at zero with each leadership.
  *
- * @param pendingDeadLetters messages that have left for the dead-letter exchange and wait for its queues to take them; they
- *     count as unacked
- * @param headTimestamp the timestamp property of the oldest message, as its publisher set it; null when it has none, or
+ * @param pendingDeadLetters dead letters that their target queues have not yet accepted; they count as unacked
+ * @param headTimestamp the timestamp property of the oldest message, as set by its publisher; null if it has none, or
  *     its properties are not in memory
- * @param consumersKeepUp whether no message waits for a consumer: no message is ready, or a consumer could take one now
+ * @param consumersKeepUp whether consumers are keeping up: no message is ready, or a consumer could take one now
  */
 public record QueueStatistics(
         long ready,
@@ -34,7 +33,6 @@ public record QueueStatistics(
         boolean consumersKeepUp,
         List<ConsumerStatistics> consumers) {
 
-    /** One consumer of a queue. */
     public record ConsumerStatistics(
             String consumerId,
             String consumerTag,

@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message that was read from a queue, and may be restored to one.
  *
- * @param expiresAtMillis when it expires or its delay ends, or {@code LiveMessage.NEVER}; null: that time begins again
+ * @param expiresAtMillis when it expires or its delay ends, or {@code LiveMessage.NEVER}; null to restart the countdown
  */
 public record SavedMessage(Message message, @Nullable Long expiresAtMillis) {}

@@ -3,40 +3,45 @@ package io.leveret.node.broker.queue;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.SerialExecutor;
 
-/** A consumer as its queue sees it. All methods but {@link #isWritable} are called on its executor. */
+/**
+ * The interface through which a queue calls a consumer. All methods except {@link #isWritable} are called on the
+ * subscriber's executor.
+ */
 public interface Subscriber {
     SerialExecutor executor();
 
     /**
-     * False while the consumer's socket or link is full. Any thread. This is only a hint: {@link Subscription#resume}
-     * must follow when it is writable again.
+     * Returns false while the consumer's socket or link is full. This is only a hint, and {@link Subscription#resume}
+     * must be called when it is writable again. May be called from any thread.
      */
     boolean isWritable();
 
     /**
-     * One delivery.
+     * Delivers a message.
      *
-     * @param number 1, 2, 3 … within the subscription; names the delivery in {@link Subscription#settle}
+     * @param number the sequence number within the subscription, starting at 1; identifies the delivery in
+     *     {@link Subscription#settle}
      */
     void deliver(long number, Message message, boolean isRedelivered);
 
     /**
-     * Whether {@link #onMessageId} is called before each delivery. Asked once, when the leader opens the subscription.
+     * Whether {@link #onMessageId} must be called before each delivery. Read once, when the leader opens the
+     * subscription.
      */
     default boolean needsMessageIds() {
         return false;
     }
 
-    /** Sets the message id of a delivery, which may come before or after this call. */
+    /** Reports the message id of a delivery. The delivery itself may arrive before or after this call. */
     default void onMessageId(long number, long epoch, long index) {}
 
-    /** The queue has ended the subscription. No further delivery follows. */
+    /** Called when the queue has cancelled the subscription. No further deliveries follow. */
     void onCancelled(CancelReason reason);
 
-    /** Why a queue ends a subscription. */
+    /** The reason why a queue cancels a subscription. */
     enum CancelReason {
         QUEUE_DELETED,
-        /** The leader has changed, and the consumer wanted to be notified (x-cancel-on-ha-failover). */
+        /** The leader has changed, and the consumer requested notification (x-cancel-on-ha-failover). */
         LEADER_CHANGED,
         /** The queue has no leader, and no replica may become one without an operator. */
         QUEUE_UNAVAILABLE

@@ -3,55 +3,53 @@ package io.leveret.node.broker.queue;
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import java.util.concurrent.CompletionStage;
 
-/**
- * A consumer's side of its subscription: settles deliveries, pauses and ends them. Called on the subscriber's executor.
- */
+/** A consumer's handle for settling, pausing and cancelling deliveries. Called on the subscriber's executor. */
 public interface Subscription {
     /**
-     * Settles the deliveries from..to (inclusive, numbers of this subscription). Numbers that were settled already, or
-     * were delivered by an earlier leader, are ignored: their messages are delivered again or are already gone.
+     * Settles the delivery numbers from..to (inclusive). Numbers that are already settled, or were delivered by an
+     * earlier leader, are ignored: those messages have been removed or will be redelivered.
      */
     void settle(long from, long to, Settlement settlement);
 
-    /** Returns a delivery that the client never saw: the message keeps its place and is not marked redelivered. */
+    /** Requeues a delivery that never reached the client, at its original position and without the redelivered flag. */
     void returnUndelivered(long number);
 
     /**
-     * Asks for the message id of each delivery, so that acks still count after a change of the leader
-     * ({@link QueueHandle#settle}). Only transactional channels need it.
+     * Requests the message id of each delivery, so that acks remain valid after a leader change
+     * ({@link QueueHandle#settle}). Only transactional channels need this.
      *
-     * @return completes when all deliveries that came before are known, or can never be
+     * @return a stage that completes when the ids of all earlier deliveries have arrived, or can no longer arrive
      */
     CompletionStage<Void> requestMessageIds();
 
     /**
-     * Adds the ids of the unsettled deliveries from..to (inclusive, numbers of this subscription).
+     * Adds the message ids of the unsettled delivery numbers from..to (inclusive) to the builder.
      *
-     * @return how many of them are known
+     * @return the number of deliveries whose id is known
      */
     int collectMessageIds(long from, long to, IdRangeSetBuilder ids);
 
     /**
-     * Limits the unsettled deliveries, beside the prefetch of the options. A far queue would otherwise send thousands of
-     * messages before it hears {@link #pause}.
+     * Limits the unsettled deliveries, in addition to the prefetch option. A remote queue could otherwise send
+     * thousands of messages before {@link #pause} reaches it.
      *
-     * @param maxUnsettled 0: no limit
+     * @param maxUnsettled the limit, or 0 for none
      */
     void setMaxUnsettled(int maxUnsettled);
 
     /** Stops deliveries until {@link #resume}. Those in flight still arrive. */
     void pause();
 
-    /** Continues deliveries after {@link #pause}, or when the socket is writable again. */
+    /** Resumes deliveries after {@link #pause}, or when the socket is writable again. */
     void resume();
 
-    /** Ends deliveries. Unsettled ones may still be settled. */
+    /** Stops deliveries permanently. Unsettled ones may still be settled. */
     void cancel();
 
-    /** Ends deliveries and requeues the unsettled ones. */
+    /** Stops deliveries permanently, and requeues the unsettled ones. */
     void close();
 
-    /** What the consumer decides about a delivery. */
+    /** The outcome that a consumer chooses for a delivery. */
     enum Settlement {
         ACK,
         REQUEUE,

@@ -5,10 +5,10 @@ import java.util.Map;
 /**
  * The options of a consumer, from basic.consume.
  *
- * @param consumerId a text that names connection, channel and tag in listings
- * @param isNoAck deliveries count as settled when sent
- * @param prefetch unsettled deliveries allowed at a time; 0: no limit
- * @param isPassive gets a message only on request: used for basic.get
+ * @param consumerId identifies the connection, channel and tag in listings
+ * @param isNoAck whether deliveries count as settled when sent
+ * @param prefetch maximum number of unsettled deliveries, or 0 for no limit
+ * @param isPassive whether messages are delivered only on request, as for basic.get
  */
 public record SubscriptionOptions(
         String consumerId,

@@ -1,4 +1,4 @@
-/** A queue as state, events and one owner. */
+/** The state of a queue, the events that change it, and the leader that serves its publishers and consumers. */
 @NullMarked
 package io.leveret.node.broker.queue;
 

@@ -1,8 +1,9 @@
 package io.leveret.node.broker.vhost;
 
 /**
- * The broker refuses a client's request. {@code getMessage()} is the sentence after the reply code's name, such as
- * {@code no queue 'q' in vhost '/'}. The AMQP channel turns it into a reply code and a scope.
+ * Thrown when the broker refuses a client's request. {@code getMessage()} is the reply text that follows the name of
+ * the reply code, such as {@code no queue 'q' in vhost '/'}. The AMQP channel maps it to a reply code and a channel or
+ * connection error.
  */
 public final class BrokerException extends RuntimeException {
     private final Kind kind;
@@ -16,7 +17,7 @@ public final class BrokerException extends RuntimeException {
         return kind;
     }
 
-    /** The class of a refusal; each is one reply code of AMQP. */
+    /** The category of a refusal. Each corresponds to one AMQP reply code. */
     public enum Kind {
         /** 404, closes the channel. */
         NOT_FOUND,
@@ -33,7 +34,7 @@ public final class BrokerException extends RuntimeException {
         NOT_ALLOWED,
         /** 506, closes the channel: a limit is reached. */
         RESOURCE_ERROR,
-        /** 541, closes the connection: the cluster gave no answer. */
+        /** 541, closes the connection: the cluster did not respond. */
         INTERNAL_ERROR
     }
 }

@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every publisher but a channel, as the queues see it. It combines their answers into one for each message: the queues
- * that refused it, so none for a confirm. Owned by its executor.
+ * Publisher for sources other than client channels. Aggregates the results from all destination queues into one per
+ * message: the list of queues that refused it, which is empty for a confirm. Owned by its executor.
  *
- * <p>Bound: its user accounts for the messages. A message for several queues waits until its copies are reserved in {@link
- * PublishMemory}, and later ones wait behind it.
+ * <p>Bound: the caller accounts for the messages. A message for several queues waits until memory for its copies is
+ * reserved in {@link PublishMemory}, and later messages wait behind it.
  */
 public final class ConfirmAggregator implements Publisher {
     private final SerialExecutor executor;
@@ -33,13 +33,13 @@ public final class ConfirmAggregator implements Publisher {
     private final Map<Long, InFlightCopy> inFlight = new HashMap<>();
     private final PublishTargets targets = new PublishTargets();
     private final ArrayDeque<PendingPublish> waiting = new ArrayDeque<>(0);
-    /** Created for the first fanout, because every queue leader has a publisher for dead letters. */
+    /** Created lazily on the first fanout, because every queue leader has a dead-letter publisher. */
     private @Nullable PublishMemory memory;
 
     private @Nullable CompletableFuture<Void> reservation;
     private long lastNumber;
     private long lastStalledNumber;
-    /** The copy that last failed to move. It is retried first, so that each stalled queue does not cause a scan. */
+    /** The copy that last failed to move to the stalled pool. Retried first, to avoid a scan per stalled queue. */
     private long firstUnmovedNumber;
 
     private boolean isSending;
@@ -79,7 +79,7 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** @param onComplete gets the refusing queues, now or later */
+    /** @param onComplete receives the queues that refused the message, possibly during this call */
     public void publish(
             PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onComplete) {
         waiting.add(
@@ -87,7 +87,7 @@ public final class ConfirmAggregator implements Publisher {
         sendWaiting();
     }
 
-    /** Not reentrant, because a queue may respond, and the user publish again, while a message is being sent. */
+    /** Guards against reentry, because a queue may respond, and the caller publish again, during a send. */
     private void sendWaiting() {
         if (isSending) {
             return;
@@ -106,7 +106,7 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** After false, {@link #sendWaiting} runs again when the copies are reserved, or a queue responds. */
+    /** If this returns false, {@link #sendWaiting} runs again when the copies are reserved or a queue responds. */
     private boolean tryReserve(RoutedMessage routed) {
         if (routed.destinationCount() <= 1) {
             return true;
@@ -142,7 +142,7 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** Publishes the messages of one request, and closes. Any thread. @return how many were refused */
+    /** Publishes the messages and closes. Returns the number refused. May be called from any thread. */
     public CompletionStage<Integer> publishAndClose(
             PublishPath path, List<RoutedMessage> messages, boolean isRedelivered) {
         CompletionStage<Integer> refusedCount = CompletableFuture.completedFuture(0);
@@ -155,7 +155,7 @@ public final class ConfirmAggregator implements Publisher {
         return refusedCount.whenCompleteAsync((count, error) -> close(), executor);
     }
 
-    /** Acks messages by their ids. @return whether they have left the queue for good */
+    /** Acks messages by id. The result is true if they have been permanently removed from the queue. */
     public CompletionStage<Boolean> settle(QueueHandle queue, IdRangeSet ids) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         queue.settle(this, registerCopy(new Outcome(1, nackedBy -> result.complete(nackedBy.isEmpty())), queue), ids);
@@ -206,8 +206,8 @@ public final class ConfirmAggregator implements Publisher {
     }
 
     /**
-     * Notifies the queues once the waiting messages are sent. If another publisher continues this one, drops them instead, and
-     * ignores outstanding responses.
+     * Notifies the queues once the waiting messages are sent. If another publisher will resend them, drops them
+     * instead, and ignores outstanding responses.
      */
     public void close() {
         if (isResentByOthers) {

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes dead letters on an operator's request, and finds their way back. Pure. */
+/** Converts messages to dead letters and back, for moves requested by an operator. Deterministic. */
 public final class DeadLetterConverter {
     private DeadLetterConverter() {}
 
-    /** A dead letter with the exchange and routing key that it had in the queue where it died. */
+    /** The queue in which a message died, and the message with its original exchange and routing key. */
     public record RequeueTarget(String queue, Message message) {}
 
-    /** The message as a rejection sends it to the dead-letter exchange; null if the queue has none. */
+    /** Converts a message as if it had been rejected. Returns null if the queue has no dead-letter exchange. */
     public static @Nullable Message asRejected(
             Message message, QueueDefinition queue, EffectivePolicy policy, long nowMillis) {
         DeadLetterTarget target = DeadLetterTarget.of(queue, policy);
@@ -29,7 +29,7 @@ public final class DeadLetterConverter {
                         .message();
     }
 
-    /** The message as if it was rejected in a queue whose dead letters go to the destination. */
+    /** Converts a message as if it had been rejected in a queue that dead-letters to {@code destination}. */
     public static Message asRejectedTo(String destination, Message message, QueueName queue, long nowMillis) {
         DeadLetterTarget target = new DeadLetterTarget("", destination, true, false);
         return DeathHeaders.toDeadLetter(message, queue, QueueEvent.Reason.REJECTED, target, nowMillis)
@@ -37,9 +37,9 @@ public final class DeadLetterConverter {
     }
 
     /**
-     * Undoes the last death in another queue. The headers stay, so that consumers can count the attempts.
+     * Reverses the most recent death in another queue. The headers are kept, so that consumers can count the attempts.
      *
-     * @param currentQueue the queue that has the dead letter now
+     * @param currentQueue the queue that currently holds the dead letter
      * @return null if {@code x-death} names no other queue
      */
     public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
@@ -73,7 +73,7 @@ public final class DeadLetterConverter {
         }
     }
 
-    /** A publisher may write anything into the header. */
+    /** Returns the value if it is a valid name, or else the default. Publishers can put anything in the header. */
     private static String nameOrDefault(@Nullable Object value, String defaultName) {
         return value instanceof String text && ShortString.fits(text) ? text : defaultName;
     }

@@ -29,28 +29,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the dead letters of one queue, and keeps each until every target has answered: see
+ * Publishes the dead letters of one queue, and retains each until every target has responded: see
  * docs/internals/replication.md, "Dead letters between two queues".
  *
  * <pre>
- * dead letter ──routed──► in flight ──all confirm──► committed ──left for good──► the targets are told
+ * dead letter ──routed──► in flight ──all confirm──► committed ──removed from source──► targets are notified
  *   │                  │ one refuses
- *   └─ no queue ───────┴──► at most once: dropped, as committed · at least once: held, and tried again
+ *   └─ no queue ───────┴──► at most once: dropped, as if committed · at least once: retried with backoff
  * </pre>
  *
- * Each attempt looks up the dead-letter exchange again, because policies may change it. The origin of a dead letter
- * names its source queue and its id there, so that a target recognises a copy, even one from another leader of the
- * source. If a target has no leader, the dead letter waits for one, whatever the strategy.
+ * Each attempt looks up the dead-letter exchange again, because policies may change it. A dead letter's publish id
+ * consists of its source queue and its message id there, so a target detects a duplicate even from another leader of
+ * the source. If a target has no leader, the dead letter waits for one, regardless of the strategy.
  *
  * <p>The queue limits how many dead letters are in flight. Owned by the queue's executor.
  */
 final class DeadLetterPublisher implements DeadLetterSink {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterPublisher.class);
-    /** Delay before a refused dead letter is published again. It doubles with each attempt, up to the longest. */
+    /** Initial backoff before a refused dead letter is retried. It doubles with each attempt, up to the maximum. */
     private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(16);
-    /** The delay before targets are told that dead letters have left their source. Until then they remember them. */
+    /** Delay before targets are notified that dead letters have left their source, and can discard the ids. */
     private static final long NOTIFY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int NOTIFY_BATCH_SIZE = 256;
@@ -60,21 +60,19 @@ final class DeadLetterPublisher implements DeadLetterSink {
     private final DeadLetterSource source;
     private final SerialExecutor executor;
     private final ConfirmAggregator confirms;
-    /** The targets of each dead letter that has not left its source for good. */
+    /** The target queues of each dead letter whose removal from the source is not yet committed. */
     private final Map<MessageId, List<QueueHandle>> targetsById = new HashMap<>();
-    /** For each target: dead letters that have left their source, and of which the target was not told yet. */
+    /** Per target, the dead letters that have left their source but have not been reported to it yet. */
     private final Map<QueueHandle, IdRangeSetBuilder> pendingNotifications = new LinkedHashMap<>();
 
-    /**
-     * Dead letters that found no queue, until this node has caught up with the cluster. Bounded like those in flight.
-     */
+    /** Unroutable dead letters that wait for this node to catch up with the cluster. They count as in flight. */
     private final List<InFlightDeadLetter> awaitingCatchUp = new ArrayList<>();
 
-    /** Dead letters that wait for current definitions. Bounded like those in flight. */
+    /** Dead letters that wait for current definitions. They count as in flight. */
     private final ArrayDeque<InFlightDeadLetter> awaitingDefinitions = new ArrayDeque<>();
 
     private boolean isCatchingUp;
-    /** Weak, or each idle queue would keep definitions that were deleted since. */
+    /** The image that {@link #target} was computed from. Weak, so that idle queues do not retain old images. */
     private WeakReference<DefinitionsImage> cachedImage = new WeakReference<>(null);
 
     private @Nullable DeadLetterTarget target;
@@ -115,8 +113,8 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     /**
-     * The caller of {@link #deadLetter} expects no answer before it returns. So an immediate answer is handed over as a
-     * task.
+     * Completes a dead letter. Inside {@link #deadLetter}, the callback is deferred, because the caller does not expect
+     * reentry.
      */
     private void complete(InFlightDeadLetter deadLetter) {
         if (isInDeadLetterCall) {
@@ -133,7 +131,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    /** Sends the waiting dead letters in order, for as long as this node may route. */
+    /** Sends the waiting dead letters in order, as long as this node's definitions are current. */
     private void sendWaiting() {
         for (InFlightDeadLetter next = awaitingDefinitions.peek();
                 next != null && !isClosed;
@@ -141,7 +139,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
             try {
                 route(next);
             } catch (StaleDefinitionsException e) {
-                // A failure only means that the wait goes on.
+                // Ignore a failure: the retry waits again.
                 services.definitions()
                         .whenCurrent()
                         .whenComplete((ignored, failure) -> executor.execute(this::sendWaiting));
@@ -184,8 +182,8 @@ final class DeadLetterPublisher implements DeadLetterSink {
     }
 
     /**
-     * Catches up with the cluster once before a dead letter is given up, because another node may just have declared
-     * the exchange, the queue or the binding. One request serves all dead letters that wait.
+     * Catches up with the cluster once before dead letters count as unroutable, because another node may just have
+     * declared the exchange, queue or binding. One request covers all waiting dead letters.
      */
     private void catchUpAndRetry(VirtualHost vhost) {
         isCatchingUp = true;
@@ -198,7 +196,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
                         return;
                     }
                     for (InFlightDeadLetter letter : batch) {
-                        // A read that failed proves nothing, so it is repeated.
+                        // A failed read is inconclusive, so retry it later.
                         letter.isCaughtUp = failure == null;
                         if (letter.isCaughtUp) {
                             send(letter);
@@ -287,8 +285,6 @@ final class DeadLetterPublisher implements DeadLetterSink {
         return target;
     }
 
-    // Dead letters that have left their source for good.
-
     @Override
     public void onSettled(IdRangeSet deadLetters, MessageId newFloor) {
         floor = newFloor;
@@ -339,7 +335,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         confirms.close();
     }
 
-    /** A dead letter that is not committed. */
+    /** A dead letter that is not committed yet. */
     private static final class InFlightDeadLetter {
         private final @Nullable MessageId id;
         private final Message message;

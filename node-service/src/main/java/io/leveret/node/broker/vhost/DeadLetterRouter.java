@@ -9,7 +9,7 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Publishes the dead letters of the queues that this node leads to their dead-letter exchanges. Any thread; each sink
+ * Publishes the dead letters of the queues that this node leads to their dead-letter exchanges. Thread-safe; each sink
  * belongs to its queue's executor.
  */
 public final class DeadLetterRouter {
@@ -21,7 +21,7 @@ public final class DeadLetterRouter {
     }
 
     /**
-     * Makes the sink for the dead letters of one queue during one leadership. All its methods run on the queue's
+     * Creates the sink for the dead letters of one queue during one leadership. All its methods run on the queue's
      * executor.
      */
     public DeadLetterSink createSink(QueueName queue, DeadLetterSource source, SerialExecutor executor) {

@@ -10,17 +10,17 @@ import io.leveret.node.broker.definitions.EffectivePolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the dead letters of a queue go. For each of the three settings the queue's argument counts before its policy.
+ * The dead-letter settings of a queue. For each of the three settings, the queue's argument overrides its policy.
  *
- * @param routingKey replaces the message's routing key; null: the message keeps its own
- * @param isAtLeastOnce whether a message stays until a queue has taken it
- * @param isDelay whether the queue only delays messages, and they did not die
+ * @param routingKey replaces the message's routing key; null to keep the original
+ * @param isAtLeastOnce whether a message stays in the source until a target queue has accepted it
+ * @param isDelay whether the source is a delay queue, whose messages are forwarded without death headers
  */
 public record DeadLetterTarget(String exchange, @Nullable String routingKey, boolean isAtLeastOnce, boolean isDelay) {
-    /** The target for a queue; null if it has no dead-letter exchange. */
+    /** Returns the target of a queue, or null if it has no dead-letter exchange. */
     public static @Nullable DeadLetterTarget of(QueueDefinition queue, EffectivePolicy policy) {
         String exchange = stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_EXCHANGE);
-        // A policy for all queues must not turn the copies for a passive cluster into dead letters.
+        // A catch-all policy must not dead-letter the copies that are meant for a passive cluster.
         return exchange == null || queue.kind() == QueueKind.STANDBY
                 ? null
                 : new DeadLetterTarget(
@@ -30,7 +30,7 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
                         DelayQueue.isDelayQueue(queue));
     }
 
-    /** The name, or null if it is missing or too long for a frame. */
+    /** Returns the routing key, or null if it is missing or too long for a short string. */
     private static @Nullable String validKeyOrNull(@Nullable String key) {
         return key == null || ShortString.fits(key) ? key : null;
     }

@@ -21,8 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a dead letter that describe its deaths. {@code x-death} has one entry per queue and reason, the latest
- * death first, each with a count; {@code x-first-death-*} and {@code x-last-death-*} describe the first and the last. Pure.
+ * Builds the headers that record a message's dead-lettering history. {@code x-death} has one counted entry per queue
+ * and reason, most recent first; {@code x-first-death-*} and {@code x-last-death-*} describe the first and last deaths.
+ * Deterministic.
  */
 final class DeathHeaders {
     static final String X_DEATH = "x-death";
@@ -31,21 +32,21 @@ final class DeathHeaders {
 
     private DeathHeaders() {}
 
-    /** A message as it goes to the dead-letter exchange, and its deaths, the latest first. */
+    /** A message prepared for the dead-letter exchange, with its {@code x-death} entries, most recent first. */
     record DeadLetter(Message message, List<Death> deaths) {}
 
     /**
      * One entry of {@code x-death}.
      *
      * @param fields the decoded entry
-     * @param encodedValue the value to write: an older entry keeps its bytes
+     * @param encodedValue the value to write: an existing entry keeps its original encoding
      */
     record Death(Map<String, @Nullable Object> fields, Object encodedValue) {
         List<@Nullable Object> queueAndReason() {
             return Arrays.asList(fields.get("queue"), fields.get("reason"));
         }
 
-        /** An entry that came with the message and stands for this number of deaths, unless it has a count. */
+        /** Returns this existing entry with the given count, unless it already has one. */
         Death withCount(long count) {
             if (count == 1 || fields.containsKey(COUNT)) {
                 return this;
@@ -56,7 +57,7 @@ final class DeathHeaders {
         }
     }
 
-    /** The message as it goes to the dead-letter exchange. Other headers keep their bytes. */
+    /** Converts a message to a dead letter. Unrelated headers keep their original encoding. */
     static DeadLetter toDeadLetter(
             Message message, QueueName queue, Reason deathReason, DeadLetterTarget target, long nowMillis) {
         if (target.isDelay()) {
@@ -91,9 +92,7 @@ final class DeathHeaders {
         return new DeadLetter(deadLetter, deaths);
     }
 
-    /**
-     * The channel refuses headers that cannot be decoded. If a message has such headers all the same, they are dropped.
-     */
+    /** Returns the decoded headers. Channels reject malformed headers; any that still occur are dropped. */
     private static Map<String, @Nullable Object> decodeOrDrop(
             MessageProperties properties, MessagePropertiesBuilder builder) {
         try {
@@ -105,8 +104,8 @@ final class DeathHeaders {
     }
 
     /**
-     * The queues that must not get the dead letter, because it would go in a circle: it was there before, and no
-     * consumer has rejected it since.
+     * Returns the queues in which the dead letter would form a cycle: it has been in them before, and no consumer has
+     * rejected it since.
      *
      * @param queues the queues to which it was routed
      */
@@ -138,7 +137,7 @@ final class DeathHeaders {
         };
     }
 
-    /** The entries that the message already has. Elements that are no tables are skipped. */
+    /** Returns the message's existing {@code x-death} entries, skipping elements that are not tables. */
     @SuppressWarnings("unchecked") // the keys of decoded tables are strings
     private static List<Death> parseDeaths(MessageProperties properties, Map<String, @Nullable Object> headers) {
         List<Death> deaths = new ArrayList<>();
@@ -153,7 +152,7 @@ final class DeathHeaders {
         return deaths.size() < 2 ? deaths : mergeDuplicates(deaths);
     }
 
-    /** Brokers before RabbitMQ 3.6 wrote an entry for each death. Those of the same queue and reason become one. */
+    /** Merges entries with the same queue and reason. RabbitMQ before 3.6 wrote one entry per death. */
     private static List<Death> mergeDuplicates(List<Death> deaths) {
         Map<List<@Nullable Object>, Long> counts = new HashMap<>();
         deaths.forEach(death -> counts.merge(death.queueAndReason(), 1L, Long::sum));
@@ -187,14 +186,17 @@ final class DeathHeaders {
         return entry;
     }
 
-    /** A further death with the same queue and reason increases the count of its entry, which moves to the front. */
+    /**
+     * Adds the entry at the front. If one with the same queue and reason exists, increments its count and moves it
+     * instead.
+     */
     private static void recordDeath(List<Death> deaths, Map<String, @Nullable Object> entry) {
         for (int i = 0; i < deaths.size(); i++) {
             Map<String, @Nullable Object> existing = deaths.get(i).fields();
             if (Objects.equals(entry.get("queue"), existing.get("queue"))
                     && Objects.equals(entry.get("reason"), existing.get("reason"))) {
                 long count = existing.get(COUNT) instanceof Number number ? number.longValue() : 1;
-                // An entry of the same queue and reason came with the message, so it is encoded.
+                // A matching entry came with the message, so it is already encoded.
                 EncodedValue incremented =
                         ((EncodedValue) deaths.remove(i).encodedValue()).withFields(Map.of(COUNT, count + 1));
                 deaths.add(0, new Death(existing, incremented));

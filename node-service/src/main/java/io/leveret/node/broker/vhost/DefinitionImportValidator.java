@@ -10,13 +10,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The rules for exchanges and queues from a definitions file. Most are those of a declaration. Pure. */
+/** Validates exchanges, queues and bindings from a definitions file, mostly like declarations. Deterministic. */
 public final class DefinitionImportValidator {
     private DefinitionImportValidator() {}
 
     /**
-     * What is wrong with a queue, as a sentence; empty if it can be created. Arguments of another type of queue are
-     * no fault: some versions of RabbitMQ accept them, and clients will declare the queue with them again.
+     * Returns an error message if the queue cannot be created. Arguments for another queue type are allowed: some
+     * RabbitMQ versions accept them, and clients will redeclare the queue with them.
      */
     public static Optional<String> validate(QueueDefinition queue) {
         Map<String, Object> applicableArguments = new HashMap<>(queue.arguments());
@@ -25,19 +25,19 @@ public final class DefinitionImportValidator {
                 new QueueDefinition(queue.name(), queue.isDurable(), false, false, applicableArguments));
     }
 
-    /** What is wrong with an exchange, as a sentence; empty if it can be created. */
+    /** Returns an error message if the exchange cannot be created. */
     public static Optional<String> validate(ExchangeDefinition exchange) {
         return Exchange.isKnownType(exchange.type())
                 ? Exchange.validate(exchange)
                 : Optional.of("unknown exchange type '" + exchange.type() + "'");
     }
 
-    /** What is wrong with a binding from this exchange, as a sentence; empty if it can be added. */
+    /** Returns an error message if the binding from this exchange is invalid. */
     public static Optional<String> validate(ExchangeDefinition source, BindingDefinition binding) {
         return Exchange.validateBinding(source, binding.bindingKey(), binding.arguments());
     }
 
-    /** The type of a plugin that the exchange needs and this broker lacks. Such types begin with "x-". */
+    /** Returns the exchange's plugin type if this broker does not support it. Plugin types start with "x-". */
     public static Optional<String> unsupportedType(ExchangeDefinition exchange) {
         String type = DelayQueue.isNeededBy(exchange)
                 ? String.valueOf(exchange.arguments().get("x-delayed-type"))

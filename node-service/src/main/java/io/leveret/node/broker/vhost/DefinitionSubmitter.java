@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Submits changes of definitions, and turns refusals and faults into {@link BrokerException}s. */
+/** Submits definition changes, and translates refusals and failures into {@link BrokerException}s. */
 final class DefinitionSubmitter {
     private final Definitions definitions;
     private final String author;
@@ -22,7 +22,7 @@ final class DefinitionSubmitter {
         this.author = author;
     }
 
-    /** The outcome of a change that was not refused; else the stage fails with a {@link BrokerException}. */
+    /** Submits a change and returns its outcome. If it is refused, the stage fails with a {@link BrokerException}. */
     CompletionStage<Outcome> submit(DefinitionChange change) {
         return definitions
                 .submit(change, author)
@@ -36,8 +36,8 @@ final class DefinitionSubmitter {
     }
 
     /**
-     * Completes a declaration of something that this node already has. The client that created it may still be waiting for the
-     * other nodes, so this one must wait too.
+     * Waits until the definitions have reached all nodes. Used when a declaration finds an existing object, because the
+     * original declaration may still be propagating.
      */
     CompletionStage<Void> awaitPropagation() {
         return translateFailure(definitions.whenPropagated());
@@ -47,7 +47,7 @@ final class DefinitionSubmitter {
         return translateFailure(definitions.whenCurrent());
     }
 
-    /** The same stage without its result, and with its failure translated by {@link #translate}. */
+    /** Discards the stage's result, and translates its failure with {@link #translate}. */
     static CompletionStage<Void> translateFailure(CompletionStage<?> stage) {
         return stage.<Void>thenApply(result -> null).exceptionallyCompose(error -> failed(translate(error)));
     }
@@ -67,7 +67,7 @@ final class DefinitionSubmitter {
         };
     }
 
-    /** Turns an exception that is no bug into the refusal that the client gets. Other exceptions stay as they are. */
+    /** Translates an expected exception into the error for the client. Other exceptions are only unwrapped. */
     static Throwable translate(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof QueueUnavailableException) {

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Declares, deletes and binds the exchanges of one vhost. Any thread. */
+/** Declares, deletes and binds the exchanges of one vhost. Thread-safe. */
 final class ExchangeDeclarations {
     private static final String DEFAULT_EXCHANGE_ERROR = "operation not permitted on the default exchange";
 
@@ -36,11 +36,11 @@ final class ExchangeDeclarations {
         this.submitter = submitter;
     }
 
-    /** @param errorIfAbsent the failure if the exchange does not exist; null if it may be created */
+    /** @param errorIfAbsent the exception to fail with if the exchange does not exist; null if it may be created */
     CompletionStage<Void> declare(ExchangeDefinition requested, @Nullable RuntimeException errorIfAbsent) {
         ExchangeDefinition exchange = withoutLineBreaks(requested);
         if (!Exchange.isKnownType(exchange.type())) {
-            // Only after a 503 does a federation link of RabbitMQ declare a fanout exchange instead.
+            // RabbitMQ's federation links fall back to a fanout exchange only after a 503.
             BrokerException.Kind kind = exchange.type().equals("x-federation-upstream")
                     ? BrokerException.Kind.COMMAND_INVALID
                     : BrokerException.Kind.PRECONDITION_FAILED;
@@ -57,7 +57,7 @@ final class ExchangeDeclarations {
         Map<String, Object> arguments = exchange.arguments();
         String alternateKey = PolicyKeys.ALTERNATE_EXCHANGE;
         ExchangeDefinition existing = image.exchange(exchange.name());
-        // If the exchange exists, the declaration is only compared with it.
+        // An existing exchange is only checked for equivalence, so skip the validation.
         if (existing == null
                 && arguments.containsKey(alternateKey)
                 && !(arguments.get(alternateKey) instanceof String)) {
@@ -89,7 +89,7 @@ final class ExchangeDeclarations {
                         .thenApply(outcome -> null);
     }
 
-    /** First declares the queue, so that the exchange is never without it. */
+    /** Declares the delay queue first, so that the exchange never exists without it. */
     private CompletionStage<Void> declareWithDelayQueue(ExchangeDefinition exchange) {
         QueueDefinition queue = DelayQueue.of(exchange);
         return submitter
@@ -97,14 +97,14 @@ final class ExchangeDeclarations {
                 .thenCompose(outcome -> queues.whenReady(queue.name()))
                 .thenCompose(ignored -> submitter.submit(new DefinitionChange.DeclareExchange(exchange)))
                 .<Void>thenApply(outcome -> null)
-                // The deletion is refused if another exchange of this name needs the queue.
+                // Roll back. The deletion is refused if another exchange with this name needs the queue.
                 .exceptionallyCompose(failure -> submitter
                         .submit(new DefinitionChange.DeleteQueue(queue.name()))
                         .handle((outcome, refusal) -> null)
                         .thenCompose(ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure))));
     }
 
-    /** Compares a declaration with the exchange that exists, and never creates one. */
+    /** Checks that a declaration is equivalent to the existing exchange. Never creates one. */
     private CompletionStage<Void> declareExisting(ExchangeDefinition requested, RuntimeException errorIfAbsent) {
         return declarePassive(requested.name())
                 .exceptionallyCompose(
@@ -112,7 +112,7 @@ final class ExchangeDeclarations {
                 .thenCompose(ignored -> {
                     ExchangeDefinition current = definitions.image().exchange(requested.name());
                     if (current == null) {
-                        return DefinitionSubmitter.failed(errorIfAbsent); // deleted since
+                        return DefinitionSubmitter.failed(errorIfAbsent); // deleted concurrently
                     }
                     String difference = EquivalenceCheck.findDifference(current, requested);
                     return difference == null
@@ -172,7 +172,7 @@ final class ExchangeDeclarations {
             return refused(BrokerException.Kind.PRECONDITION_FAILED, failure.get());
         }
         if (source == null && !involvesDefaultExchange(binding)) {
-            // This node may be behind. After it has caught up, the arguments of the binding can be checked, too.
+            // This node may be lagging. Once it has caught up, the binding's arguments can be validated too.
             return definitions
                     .fetchLatest()
                     .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)))
@@ -193,7 +193,7 @@ final class ExchangeDeclarations {
                         && binding.destination().name().isEmpty());
     }
 
-    /** Deleting something that does not exist succeeds. */
+    /** Treats NOT_FOUND as success, so that deletions are idempotent. */
     private static CompletionStage<Void> ignoreNotFound(CompletionStage<?> stage) {
         return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(failure -> {
             return isNotFound(failure)

@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exclusive queues of each connection of this node, so that they can be deleted with the connection without a
- * search through all queues. A name is noted before the declaration is submitted, so that the queue is found even if
- * the answer comes late or never. Any thread. Bound: twice as many names as a connection has had queues at a time.
+ * Tracks the exclusive queues of each local connection, so that they can be deleted with it without scanning all
+ * queues. A name is registered before its declaration is submitted, so the queue is found even if the response is late
+ * or lost. Thread-safe. Bound: twice a connection's peak number of queues.
  */
 final class ExclusiveQueues {
     private static final int MIN_PRUNE_THRESHOLD = 16;
@@ -27,7 +27,7 @@ final class ExclusiveQueues {
         this.definitions = definitions;
     }
 
-    /** Notes a queue that is about to be declared. */
+    /** Registers a queue that is being declared. */
     void trackDeclaration(String owner, QueueName queue, CompletionStage<?> future) {
         CompletableFuture<Boolean> isOutcomeKnown = future.handle((result, error) -> error == null || isRefusal(error))
                 .toCompletableFuture();
@@ -43,7 +43,7 @@ final class ExclusiveQueues {
                 && refusal.kind() != BrokerException.Kind.INTERNAL_ERROR;
     }
 
-    /** Forgets the owner; completes with its queues when nothing that it declared is still being decided. */
+    /** Removes the owner. The stage completes with its queues once none of its declarations is pending. */
     CompletionStage<Set<QueueName>> remove(String owner) {
         OwnedQueues owned = byOwner.remove(owner);
         return owned == null
@@ -52,21 +52,24 @@ final class ExclusiveQueues {
                         .thenApply(ignored -> owned.pruneDeleted());
     }
 
-    /** Notes that the queue of a connection that has ended is being deleted. */
+    /** Records that a closed connection's queue is being deleted. */
     void trackDeletion(QueueName queue, CompletableFuture<?> future) {
         deletions.put(queue, future);
         future.whenComplete((result, error) -> deletions.remove(queue, future));
     }
 
-    /** Completes when the queue is deleted, or null if nobody deletes it because its connection has ended. */
+    /** Returns the pending deletion of a closed connection's queue, or null if there is none. */
     @Nullable
     CompletableFuture<?> pendingDeletion(QueueName queue) {
         return deletions.get(queue);
     }
 
-    /** The queues of one owner. Changed only under the lock of its entry, or after its removal. */
+    /** The queues of one owner. Modified only under the lock of its map entry, or after its removal. */
     private final class OwnedQueues {
-        /** Each completes with true when its declarations are answered, and with false if one may still take effect. */
+        /**
+         * Each future completes with true if the outcome of the queue's declarations is known, and false if one may
+         * still take effect.
+         */
         private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
 
         private int pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -79,7 +82,9 @@ final class ExclusiveQueues {
             }
         }
 
-        /** A queue may end before its connection in many ways: deleted, expired, or with its last consumer. */
+        /**
+         * Removes queues that were deleted, expired or auto-deleted while the connection was open. Returns the rest.
+         */
         Set<QueueName> pruneDeleted() {
             names.entrySet()
                     .removeIf(entry -> entry.getValue().getNow(false)
@@ -88,7 +93,7 @@ final class ExclusiveQueues {
         }
     }
 
-    /** The number of names that are noted for an owner. */
+    /** Returns the number of queue names tracked for an owner. */
     int trackedCount(String owner) {
         OwnedQueues owned = byOwner.get(owner);
         return owned == null ? 0 : owned.names.size();

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Copies all messages of a vhost that are published or delivered to the exchange {@code amq.rabbitmq.trace}, while tracing is
- * on: with the routing key {@code publish.}exchange or {@code deliver.}queue, and headers that describe the message. Any
- * thread.
+ * While tracing is on, copies every message published or delivered in a vhost to the exchange
+ * {@code amq.rabbitmq.trace}. Each copy has the routing key {@code publish.}exchange or {@code deliver.}queue, and
+ * headers that describe the message. Thread-safe.
  */
 public final class Firehose {
     private static final String EXCHANGE = "amq.rabbitmq.trace";
@@ -26,7 +26,7 @@ public final class Firehose {
     private final Definitions definitions;
     private final Consumer<Message> publisher;
 
-    /** @param publisher gets the copies */
+    /** @param publisher publishes the trace messages */
     Firehose(String node, VhostName vhost, Definitions definitions, Consumer<Message> publisher) {
         this.node = node;
         this.vhost = vhost;
@@ -34,15 +34,15 @@ public final class Firehose {
         this.publisher = publisher;
     }
 
-    /** The channel of a client, or with channel 0 a request or a bridge. */
+    /** Identifies the traced client. The channel is 0 for an HTTP request or a bridge. */
     public record TraceContext(String connection, int channel, String user) {}
 
-    /** Whether tracing is on. Cheap enough to ask for each message. */
+    /** Whether tracing is on. Cheap enough to call for every message. */
     public boolean isEnabled() {
         return definitions.image().vhostSettings(vhost).isTraced();
     }
 
-    /** A message was published. As in RabbitMQ, a reply address is listed as a queue. */
+    /** Traces a publish. As in RabbitMQ, a reply address is listed as a queue. */
     void tracePublish(TraceContext traceContext, RoutedMessage routed) {
         Message message = routed.message();
         Map<String, Object> headers = headers(traceContext, message);
@@ -55,7 +55,7 @@ public final class Firehose {
         trace(message, "publish." + message.exchange(), headers);
     }
 
-    /** By its headers, because a shovel may have changed its exchange. */
+    /** Detects a trace message by its headers, because a shovel may have changed its exchange. */
     static boolean isTrace(Message message) {
         return MessageProperties.of(message)
                 .headers()
@@ -63,7 +63,7 @@ public final class Firehose {
                 .containsAll(List.of("exchange_name", "routing_keys", "vhost", "channel"));
     }
 
-    /** A client gets a message from this queue. */
+    /** Traces a delivery from the given queue. */
     public void traceDelivery(TraceContext traceContext, Message message, String queue, boolean isRedelivered) {
         Map<String, Object> headers = headers(traceContext, message);
         headers.put("redelivered", isRedelivered ? 1 : 0);
@@ -92,7 +92,10 @@ public final class Firehose {
         }
     }
 
-    /** A trace has the message's headers two levels deeper. If that is too deep, it goes without the properties. */
+    /**
+     * Encodes the trace headers. They nest the message's headers two levels deeper; if that is too deep, the properties
+     * are omitted.
+     */
     private static byte[] encodeHeaders(Map<String, Object> headers) {
         try {
             return MessageProperties.builder().headers(headers).toBytes();
@@ -102,7 +105,7 @@ public final class Firehose {
         }
     }
 
-    /** A name of 255 bytes leaves no room for the word before it. */
+    /** Truncates the key to a short string, which a long name with its prefix may exceed. */
     private static String truncate(String routingKey) {
         String key = routingKey;
         while (!ShortString.fits(key)) {

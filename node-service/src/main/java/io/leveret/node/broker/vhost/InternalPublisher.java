@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes messages of the broker itself, such as traces. They must not slow down anybody. So when queues take them too
- * slowly, further ones are dropped. Any thread.
+ * Publishes the broker's own messages, such as traces. They must not slow down clients, so they are dropped when the
+ * queues cannot keep up. Thread-safe.
  */
 final class InternalPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(InternalPublisher.class);
@@ -21,7 +21,7 @@ final class InternalPublisher {
         this.confirms = confirms;
     }
 
-    /** Publishes a message, unless too many have no answer yet. */
+    /** Publishes a message, or drops it if too many bytes are in flight. */
     void publish(PublishPath path, Message message) {
         long bytes = message.memoryBytes();
         if (inFlightBytes.addAndGet(bytes) > MAX_IN_FLIGHT_BYTES) {

@@ -12,14 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The channels of this node that await answers. Any thread. Bound: one for each open channel. */
+/** Registry of the local channels that consume direct replies. Thread-safe. Bound: one entry per open channel. */
 public final class LocalReplies implements ReplyRoutes {
     private final Randomness randomness;
     private final IntSupplier nodeNumber;
     private final AtomicLong sequence = new AtomicLong();
     private final ConcurrentMap<Long, Registration> registrations = new ConcurrentHashMap<>();
 
-    /** @param nodeNumber of this node, asked when a channel begins to await answers */
+    /** @param nodeNumber supplies this node's number whenever a channel registers */
     public LocalReplies(Randomness randomness, IntSupplier nodeNumber) {
         this.randomness = randomness;
         this.nodeNumber = nodeNumber;
@@ -42,7 +42,7 @@ public final class LocalReplies implements ReplyRoutes {
         registrations.remove(address.number());
     }
 
-    /** The consumer at an address of this node; null when it is gone, or the address is forged. */
+    /** Returns the consumer at a local address, or null if it has closed or the address is forged. */
     public @Nullable ReplyConsumer find(ReplyAddress address) {
         Registration registration = registrations.get(address.number());
         return registration != null && registration.address.hasKey(address.key()) ? registration.consumer : null;

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.vhost;
 
-/** The rules of names that clients choose. */
+/** Rules for client-chosen queue and exchange names. */
 final class Names {
     private static final String RESERVED_PREFIX = "amq.";
 

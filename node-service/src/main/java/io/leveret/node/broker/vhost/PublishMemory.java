@@ -10,13 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the memory of one connection or internal publisher in the {@link MessagePool}, until its queues have responded.
+ * Accounts for the memory of one connection or internal publisher in the {@link MessagePool}, until its queues have
+ * responded.
  *
  * <ul>
- *   <li>{@link Use#PUBLISHES} has each message once, and the copies of those that go to few queues.
- *   <li>{@link Use#COPIES} has the copies of a fanout, which are reserved before they are made. With a single use, publishers that
- *       hold a body and wait for its copies could deadlock.
- *   <li>{@link Use#STALLED} takes over what makes no progress, so that it does not delay other publishers.
+ * <li>{@link Use#PUBLISHES} is charged once for each message, and for its copies if it goes to few queues.
+ * <li>{@link Use#COPIES} is charged for the copies of a fanout, before they are created. If both shared one budget,
+ *     publishers that hold a body and wait for its copies could deadlock.
+ * <li>{@link Use#STALLED} takes over publishes that make no progress, so that they do not delay other publishers.
  * </ul>
  *
  * <p>Owned by the publisher's executor. Bound: one waiting reservation for each channel.
@@ -25,7 +26,7 @@ public final class PublishMemory {
     /** The granularity at which messages are reported to the pool. */
     public static final int STEP_BYTES = 16 << 10;
 
-    /** The objects of one unconfirmed copy at its origin and its leader, according to a class histogram. */
+    /** Heap used by one unconfirmed copy at its origin and its leader, measured with a class histogram. */
     static final int COPY_OVERHEAD_BYTES = 400;
 
     /**
@@ -58,7 +59,7 @@ public final class PublishMemory {
         this.stalledShare = new BatchedShare(pool.share(Use.STALLED), STEP_BYTES);
     }
 
-    /** The cost of all copies of a message, without the message itself. */
+    /** Returns the cost in bytes of all copies of a message, excluding the message itself. */
     public static long copyCost(RoutedMessage routed) {
         return (long) costPerCopy(routed) * routed.destinationCount();
     }
@@ -124,7 +125,7 @@ public final class PublishMemory {
         }
     }
 
-    /** A waiter whose grant is already under way stays until {@link #onGranted} returns its bytes. */
+    /** Withdraws a waiter. One whose grant is already in flight stays until {@link #onGranted} releases its bytes. */
     private void onCancelled(Waiter waiter) {
         if (!isClaiming || !waiter.equals(waiters.peek())) {
             waiters.remove(waiter);
@@ -147,7 +148,7 @@ public final class PublishMemory {
         activeBytes += isReserved ? messageBytes : charge.bytes();
         int bodyBytes = routed.message().body().length;
         if (bodyBytes > MessagePool.SMALL_BYTES && stalledSurplus() >= bodyBytes) {
-            charge.markStalled(); // the body was received there
+            charge.markStalled(); // the body was already charged as stalled
         } else if (isStalled) {
             charge.moveToStalled();
         }
@@ -162,7 +163,7 @@ public final class PublishMemory {
         return new Charge(bytes, 0, 1, false);
     }
 
-    /** The share from which an incoming body takes its memory. {@link #onBodyReserved} must follow. */
+    /** Returns the share that an incoming body is charged to. {@link #onBodyReserved} must follow. */
     public MessagePool.Share bodyShare(boolean isStalled) {
         return (isStalled ? stalledShare : activeShare).share();
     }
@@ -172,7 +173,10 @@ public final class PublishMemory {
         addBody(bytes, isStalled);
     }
 
-    /** The body is complete or abandoned. Its memory stays reserved until {@link #syncWithPool}, so that its publish inherits it. */
+    /**
+     * Releases a complete or abandoned body. The memory stays reserved until {@link #syncWithPool}, so that the publish
+     * can take it over.
+     */
     public void releaseBody(int bytes, boolean isStalled) {
         addBody(-bytes, isStalled);
     }
@@ -185,7 +189,7 @@ public final class PublishMemory {
         }
     }
 
-    /** Moves an incomplete body to {@link Use#STALLED}. @return false if that is full */
+    /** Moves an incomplete body to {@link Use#STALLED}. Returns false if that is full. */
     public boolean moveBodyToStalled(int bytes) {
         boolean fits = pool.fitsIntoStalled(bytes);
         if (fits) {
@@ -196,13 +200,13 @@ public final class PublishMemory {
         return fits;
     }
 
-    /** Adds or, if negative, removes the bytes of commands that wait in a suspended channel. */
+    /** Adjusts the bytes held by commands waiting in a suspended channel. The value may be negative. */
     public void retain(long bytes) {
         retainedBytes += bytes;
         syncWithPool();
     }
 
-    /** Brings the pool up to date. */
+    /** Reports the current charges to the pool. */
     public void syncWithPool() {
         if ((stalledBytes | copyBytes | stalledShare.reservedBytes() | copiesShare.reservedBytes()) == 0) {
             activeShare.resize(activeBytes + retainedBytes);
@@ -211,7 +215,7 @@ public final class PublishMemory {
         }
     }
 
-    /** Reports the remaining charges exactly from now on, because no limit bounds the number of closed publishers. */
+    /** Stops batching and reports exact charges from now on, because the number of closed publishers is unbounded. */
     public void close() {
         activeShare.stopBatching();
         copiesShare.stopBatching();
@@ -220,7 +224,7 @@ public final class PublishMemory {
     }
 
     private void syncAllUses() {
-        // A body that was received as stalled stays there while its channel is suspended.
+        // A body that was charged as stalled remains so while its channel is suspended.
         long retainedAsStalled = Math.min(retainedBytes, stalledSurplus());
         stalledShare.resize(stalledBytes + retainedAsStalled);
         activeShare.resize(activeBytes + retainedBytes - retainedAsStalled);
@@ -231,7 +235,7 @@ public final class PublishMemory {
         return Math.max(0, stalledShare.reservedBytes() - stalledBytes);
     }
 
-    /** The bytes in {@link Use#PUBLISHES}, without those of suspended channels. */
+    /** Returns the bytes charged to {@link Use#PUBLISHES}, excluding those of suspended channels. */
     public long activeBytes() {
         return activeBytes;
     }
@@ -249,7 +253,7 @@ public final class PublishMemory {
         return activeBytes + copyBytes + stalledBytes >= STEP_BYTES && pool.isOverLimit(Use.STALLED);
     }
 
-    /** The memory of one publish. It shrinks with each response, so a slow queue holds only its own copy. */
+    /** The memory charged for one publish. It shrinks with each response, so a slow queue holds only its own copy. */
     public final class Charge {
         private final int messageBytes;
         private final int bytesPerCopy;
@@ -268,7 +272,7 @@ public final class PublishMemory {
             return messageBytes;
         }
 
-        /** The bytes that the queues still have to process: the message, once for each copy without a response. */
+        /** Returns the bytes that the queues still have to process: the message size times the unconfirmed copies. */
         public long workBytes() {
             return (long) messageBytes * copyCount;
         }
@@ -289,7 +293,7 @@ public final class PublishMemory {
             syncWithPool();
         }
 
-        /** Moves the charge to {@link Use#STALLED}. Idempotent. @return false if that is full */
+        /** Moves the charge to {@link Use#STALLED}, or returns false if that is full. Idempotent. */
         public boolean moveToStalled() {
             if (!isStalled && pool.fitsIntoStalled(bytes())) {
                 markStalled();

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path of one publisher's messages into a vhost. It applies the rules that its {@link PublishSource} has, in three steps:
- * {@link #blockedReason}, {@link #admit} and {@link #send}. Between them the publisher may wait, as a transaction does. One
- * thread admits, and nothing here blocks.
+ * Validates, routes and sends one publisher's messages within a vhost. Applies the rules of its {@link PublishSource}
+ * in three steps: {@link #blockedReason}, {@link #admit} and {@link #send}. The publisher may wait between them, as a
+ * transaction does. Only one thread may admit messages, and no method blocks.
  */
 public final class PublishPath {
     private final PublishSource source;
@@ -37,13 +37,13 @@ public final class PublishPath {
 
     private PermissionChecker.RoutingKeyChecker allowedKeys = key -> {};
 
-    /** Who publishes, unless it is the broker itself. */
+    /** The publishing user's permissions, trace context and counters. Absent when the broker itself publishes. */
     record UserContext(
             PermissionChecker permissionChecker,
             Supplier<Firehose.TraceContext> traceContext,
             PublishServices.PublishRecorder counts) {}
 
-    /** Gives each copy of a message the number under which it is answered. */
+    /** Assigns each copy of a message the sequence number under which its result is reported. */
     @FunctionalInterface
     public interface SequenceAssigner {
         /** @param queue null for a direct reply */
@@ -65,15 +65,15 @@ public final class PublishPath {
         this.userContext = userContext;
     }
 
-    /** Why the publisher must wait; null if it need not. Any thread. */
+    /** Returns the reason why the publisher is blocked, or null if it is not. May be called from any thread. */
     public @Nullable String blockedReason() {
         return source.has(Rule.ALARMS) ? services.blockedReason().apply(vhost) : null;
     }
 
     /**
-     * Checks a message and finds where it goes. Throws {@link io.leveret.node.broker.auth.AccessRefusedException} or
-     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#catchUp} and try again. It must do so
-     * with {@link #whenCurrent} after a {@link StaleDefinitionsException}.
+     * Validates and routes a message. Throws {@link io.leveret.node.broker.auth.AccessRefusedException} or
+     * {@link BrokerException}. After NOT_FOUND the caller may wait for {@link VirtualHost#catchUp} and retry. After a
+     * {@link StaleDefinitionsException} it must wait for {@link #whenCurrent} and retry.
      */
     public RoutedMessage admit(Message message) {
         endBatch();
@@ -81,7 +81,7 @@ public final class PublishPath {
         return admitInBatch(message, false);
     }
 
-    /** As {@link #admit}, for a message that passes no exchange. It takes the permissions for the default exchange. */
+    /** Like {@link #admit}, for a message sent directly to a queue. Checks the default exchange's permissions. */
     public RoutedMessage admit(Message message, QueueHandle queue) {
         endBatch();
         checkSize(message);
@@ -92,10 +92,10 @@ public final class PublishPath {
     }
 
     /**
-     * As {@link #admit}, for a protocol that has asked {@link #validateSize} before it read the body. The permission for an
-     * exchange holds until {@link #endBatch}.
+     * Like {@link #admit}, for a protocol that has called {@link #validateSize} before reading the body. The permission
+     * for an exchange is cached until {@link #endBatch}.
      *
-     * @param skipPropertyChecks the caller knows that the message has no user_id and no expiration, which saves decoding it
+     * @param skipPropertyChecks true if the message is known to have no user_id or expiration, which avoids decoding it
      */
     public RoutedMessage admitInBatch(Message message, boolean skipPropertyChecks) {
         DefinitionsImage image = routingImage();
@@ -110,7 +110,7 @@ public final class PublishPath {
         return source.has(Rule.STANDBY_COPY) ? router.withStandbyQueue(routed) : routed;
     }
 
-    /** Whether a message whose body has not arrived yet would go to a stalled queue. A hint, without any checks. */
+    /** Whether a message whose body has not arrived yet would go to a stalled queue. Only a hint; validates nothing. */
     public boolean isDestinationStalled(Message headerOnly) {
         try {
             return router.route(headerOnly, router.definitions().image(), false).isStalled();
@@ -128,7 +128,10 @@ public final class PublishPath {
         return image;
     }
 
-    /** Completes when a message that was refused as stale should be admitted again. Fails with a {@link BrokerException}. */
+    /**
+     * Completes when a message that failed on stale definitions should be retried. Fails with a
+     * {@link BrokerException}.
+     */
     public CompletionStage<?> whenCurrent() {
         return DefinitionSubmitter.whenCurrent(router.definitions());
     }
@@ -158,7 +161,7 @@ public final class PublishPath {
         }
     }
 
-    /** Why so many bytes, unsigned, are too many; null if they are not. */
+    /** Returns an error message if the unsigned size exceeds the maximum, or null otherwise. */
     public static @Nullable String validateSize(String label, long bytes, int maxBytes) {
         return bytes >= 0 && bytes <= maxBytes
                 ? null
@@ -188,8 +191,8 @@ public final class PublishPath {
     }
 
     /**
-     * Traces and counts a message, and passes it on. Called on the publisher's executor, also for an unroutable message.
-     * {@link RoutedMessage#destinationCount} answers follow, now or later.
+     * Traces, counts and sends a message. Called on the publisher's executor, even for an unroutable message.
+     * {@link RoutedMessage#destinationCount} results follow, possibly during this call.
      *
      * @param isRedelivered see {@link QueueHandle#publishRedelivered}
      */
@@ -202,7 +205,7 @@ public final class PublishPath {
         if (source.has(Rule.STATISTICS)) {
             requireNonNull(userContext).counts.recordPublish(vhost, message.exchange(), queues.size());
         }
-        // A shovel that moves traces within their vhost would otherwise feed itself.
+        // A shovel that moves traces within their vhost would otherwise create a feedback loop.
         if (source.has(Rule.TRACING)
                 && firehose.isEnabled()
                 && !(source == PublishSource.BRIDGE && Firehose.isTrace(message))) {

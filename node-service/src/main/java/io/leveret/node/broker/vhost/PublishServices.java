@@ -6,11 +6,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What publishing needs of the node.
+ * The node-level services that publishing depends on.
  *
- * @param node its name in traces
- * @param blockedReason why the publishers of a vhost are blocked; null while they are not
- * @param totals counts for the publishers that have no counters of their own. Any thread
+ * @param node the node's name in traces
+ * @param blockedReason returns the reason why a vhost's publishers are blocked, or null if they are not
+ * @param totals thread-safe counters for the publishers that have none of their own
  */
 public record PublishServices(
         String node,
@@ -19,7 +19,6 @@ public record PublishServices(
         Function<VhostName, @Nullable String> blockedReason,
         PublishRecorder totals,
         MessagePool memory) {
-    /** Counts publishes. */
     @FunctionalInterface
     public interface PublishRecorder {
         void recordPublish(VhostName vhost, String exchange, int queueCount);

@@ -12,50 +12,54 @@ import static io.leveret.node.broker.vhost.PublishSource.Rule.TRACING;
 import java.util.EnumSet;
 import java.util.List;
 
-/** The table of the ways in which a message enters a queue, each with the rules that {@link PublishPath} applies to it. */
+/** The sources from which a message can enter a queue, each with the rules that {@link PublishPath} applies to it. */
 public enum PublishSource {
-    /** A channel. Its connection checks alarms and the size, because it must stop before it reads a body. */
+    /** A client channel. Its connection checks alarms and the size, because it must stop before reading a body. */
     CLIENT(Rule.values()),
-    /** RabbitMQ lets it pass an alarm, so that a script can fill the disk. */
+    /** The HTTP API. Blocked by alarms, unlike in RabbitMQ, so that scripts cannot fill the disk. */
     HTTP(Rule.values()),
-    /** A shovel or federation link. A broker has accepted its messages before, and a remote source limits their size. */
+    /**
+     * A shovel or federation link. A broker has already accepted its messages, and a remote source limits their size.
+     */
     BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
-    /** A shovel from another cluster's queue of copies. Two clusters must not copy a message to and fro. */
+    /** A shovel from another cluster's standby queue. Its messages are not copied again, which would create a loop. */
     STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
-    /** A migrating or federated queue. Its messages keep their exchange and routing key, and pass no exchange here. */
+    /** A migrating or federated queue. Its messages keep their exchange and routing key, but bypass local exchanges. */
     QUEUE_LINK(LEASE, PERMISSIONS, ALARMS, TRACING),
-    /** The messages are in the vhost already. The author's permissions are checked for each round. */
+    /** A move of messages that are already in the vhost. The user's permissions are checked for each batch. */
     MOVE(LEASE, ALARMS),
-    /** Only the operator restores, and a backup returns as it was. */
+    /** A restore by the operator, which reinstates the saved messages unchanged. */
     RESTORE(ALARMS),
-    /** Nobody could be told of a refusal. During an alarm, expiry must go on freeing memory. */
+    /**
+     * Dead letters. They have no client to report a refusal to, and expiry must keep freeing memory during an alarm.
+     */
     DEAD_LETTER(LEASE),
-    /** A trace or an event, which may report the alarm itself. */
+    /** A trace or event. Not blocked by alarms, since it may report the alarm itself. */
     NOTICE;
 
-    /** The rules of publishing. */
+    /** The checks and side effects that may apply to a publish. */
     public enum Rule {
         /** Routing waits while this node's definitions may be stale. */
         LEASE,
-        /** The user may write to the exchange with this routing key, and the vhost is not passive. */
+        /** The user must have write permission for the exchange and routing key, and the vhost must not be passive. */
         PERMISSIONS,
-        /** The body is within {@code max_message_size}. */
+        /** The body must not exceed {@code max_message_size}. */
         SIZE,
-        /** The property names the user, unless that is an impersonator. */
+        /** The user_id property must match the user, unless the user is an impersonator. */
         USER_ID,
-        /** The property is a valid number of milliseconds. */
+        /** The expiration property must be a valid number of milliseconds. */
         EXPIRATION,
         /** Alarms and switchovers block the publisher. */
         ALARMS,
-        /** An internal exchange refuses the message. */
+        /** Publishing to an internal exchange is refused. */
         INTERNAL_EXCHANGES,
-        /** The vhost's queue of copies, if it has one, gets what a durable queue gets. */
+        /** Messages routed to a durable queue are also copied to the vhost's standby queue, if it has one. */
         STANDBY_COPY,
-        /** A direct reply-to address reaches its channel. */
+        /** Messages for a direct reply-to address are delivered to its channel. */
         REPLIES,
-        /** The firehose copies the message. */
+        /** The firehose traces the message. */
         TRACING,
-        /** The message counts as a publish of its exchange and of the node. */
+        /** The message is counted in the publish statistics of its exchange and of the node. */
         STATISTICS
     }
 

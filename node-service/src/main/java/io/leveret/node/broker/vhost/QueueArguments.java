@@ -13,12 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules of a queue's x-arguments, checked when it is created. Unknown arguments are kept and have no effect. Pure.
- */
+/** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
 final class QueueArguments {
     private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
-    /** The longest x-expires and x-message-ttl, in milliseconds: ten years. */
+    /** Maximum value of x-expires and x-message-ttl, in milliseconds: ten years. */
     private static final long MAX_TTL_MILLIS = 315_360_000_000L;
 
     private static final long MAX_PRIORITY = 255;
@@ -27,7 +25,7 @@ final class QueueArguments {
 
     private QueueArguments() {}
 
-    /** What is wrong with a queue that is to be created, as a sentence; empty if it can be. */
+    /** Returns an error message if the queue cannot be created. */
     static Optional<String> validate(QueueDefinition queue) {
         return validate(queue.name(), queue.arguments()).or(() -> validateQuorum(queue));
     }
@@ -42,7 +40,7 @@ final class QueueArguments {
                 : Optional.of("invalid property '" + property + "' for queue " + queue.name());
     }
 
-    /** What is wrong with the arguments, as a sentence; empty if they are valid. */
+    /** Returns an error message if the arguments are invalid. */
     static Optional<String> validate(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
         if (arguments.containsKey(DelayQueue.MARKER_ARGUMENT)) {
             return Optional.of("invalid arg '" + DelayQueue.MARKER_ARGUMENT + "' for queue " + queue
@@ -73,12 +71,12 @@ final class QueueArguments {
         return Optional.empty();
     }
 
-    /** An argument that this type of queue does not have would have no effect, so it is refused. */
+    /** Rejects arguments that this queue type does not support, because they would have no effect. */
     private static Optional<String> checkQueueType(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
         Object type = arguments.get("x-queue-type");
         boolean isQuorum = "quorum".equals(type);
         if (type != null && !isQuorum && !type.equals("classic")) {
-            return Optional.empty(); // the type itself is wrong
+            return Optional.empty(); // the invalid type is reported by its own rule
         }
         return arguments.keySet().stream()
                 .filter(EquivalenceCheck.inapplicableArguments(isQuorum)::contains)
@@ -150,7 +148,7 @@ final class QueueArguments {
         return rules;
     }
 
-    /** Converts a value that {@code checkInteger} has accepted. */
+    /** Converts a value that has been validated as an integer. */
     private static long asLong(@Nullable Object value) {
         return value instanceof Number number ? number.longValue() : 0;
     }
@@ -176,7 +174,7 @@ final class QueueArguments {
         return value instanceof String ? Optional.empty() : unacceptableType(value);
     }
 
-    /** Exchanges and routing keys are short strings. */
+    /** Checks that an exchange name or routing key fits in a short string. */
     private static Optional<String> checkLength(@Nullable Object value) {
         return value instanceof String text && !ShortString.fits(text)
                 ? Optional.of("{value_too_long," + text.getBytes(StandardCharsets.UTF_8).length + "}")
@@ -194,7 +192,7 @@ final class QueueArguments {
         return number > max ? Optional.of("{" + errorTag + "," + number + "}") : Optional.empty();
     }
 
-    /** The rule of one argument. */
+    /** Validates one argument, returning an error message if it is invalid. */
     @FunctionalInterface
     private interface Rule {
         Optional<String> validate(@Nullable Object value, Map<String, ? extends @Nullable Object> allArguments);

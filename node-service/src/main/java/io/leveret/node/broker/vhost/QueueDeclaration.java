@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * The parameters of queue.declare.
  *
- * @param isServerNamed the name was made by {@link VirtualHost#generateName}, so the reserved prefix is right
+ * @param isServerNamed whether {@link VirtualHost#generateName} created the name, so it may have the reserved prefix
  */
 public record QueueDeclaration(
         String name,

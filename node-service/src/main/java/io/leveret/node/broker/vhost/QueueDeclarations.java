@@ -27,20 +27,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Declares, deletes and opens the queues of one vhost. Any thread. */
+/** Declares, deletes and opens the queues of one vhost. Thread-safe. */
 final class QueueDeclarations {
     private static final QueueCounts ZERO_COUNTS = new QueueCounts(0, 0, 0);
-    /**
-     * Delay before deleting a closed connection's queues is tried again. Nobody else can use them, so the delay may be
-     * long.
-     */
+    /** Retry delay for deleting a closed connection's queues. No one else can use them, so it may be long. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** How long a declaration waits for the end of an exclusive queue. Usually it takes some milliseconds. */
+    /** Maximum time that a declaration waits for an exclusive queue's deletion, which usually takes milliseconds. */
     private static final long DELETION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long COUNTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** Attempts of one declaration. A further one is needed only if the queue is deleted meanwhile. */
+    /** Maximum attempts per declaration. A retry is needed only if the queue is deleted concurrently. */
     private static final int MAX_DECLARE_ATTEMPTS = 4;
 
     private final VhostName vhost;
@@ -57,8 +54,8 @@ final class QueueDeclarations {
     }
 
     /**
-     * Declares a queue. A client that has lost its connection declares its exclusive queues again at once, while those of
-     * the lost connection are still being deleted. The declaration waits for that.
+     * Declares a queue, after waiting for any pending deletion. A client that reconnects may redeclare its exclusive
+     * queues while those of its old connection are still being deleted.
      */
     CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner) {
         CompletableFuture<?> deletion = exclusiveQueues.pendingDeletion(name(requested));
@@ -75,8 +72,8 @@ final class QueueDeclarations {
     }
 
     /**
-     * Declares the queue again if it disappears while its counts are asked for, as a transient queue does with its
-     * node. Another client may have declared it anew by then.
+     * Retries if the queue disappears while its counts are being fetched, as a transient queue does when its node
+     * fails. Another client may have redeclared it by then.
      */
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner, int attemptsLeft) {
         if (isStale()) {
@@ -90,7 +87,7 @@ final class QueueDeclarations {
         });
     }
 
-    /** A stale node could acknowledge a queue that another node has deleted. */
+    /** Whether the local definitions may be stale, and so may include a queue that another node has deleted. */
     private boolean isStale() {
         return services.definitions().currentImage() == null;
     }
@@ -104,7 +101,9 @@ final class QueueDeclarations {
                 || !Objects.equals(previousHandle, services.queues().find(name));
     }
 
-    /** Compares a declaration with the queue that exists, and never creates one: then it fails with {@code errorIfAbsent}. */
+    /**
+     * Checks that a declaration is equivalent to the existing queue. Fails with {@code errorIfAbsent} if there is none.
+     */
     CompletionStage<DeclaredQueue> declareExisting(
             QueueDeclaration requested, String owner, RuntimeException errorIfAbsent) {
         if (isStale()) {
@@ -174,8 +173,8 @@ final class QueueDeclarations {
     }
 
     /**
-     * NServiceBus declares this stream at each start and never uses it. It only wants to know that dead-lettering can be
-     * at least once, which RabbitMQ ties to streams. So its connection gets a declare-ok, and nothing is created.
+     * Detects the stream that NServiceBus declares at startup and never uses. It only probes for at-least-once
+     * dead-lettering, which RabbitMQ ties to streams, so the client gets a declare-ok and nothing is created.
      */
     private static boolean isStreamProbe(QueueDefinition queue) {
         return queue.name().value().equals("nsb.v2.verify-stream-flag-enabled")
@@ -202,8 +201,8 @@ final class QueueDeclarations {
     }
 
     /**
-     * The last consumer may have left this auto-delete queue just now. Then it answers no question, and fails once it is
-     * deleted.
+     * Returns the refusal unless the auto-delete queue is being deleted because its last consumer has just left. Such a
+     * queue does not respond to the request for its counts, which fails once it is deleted.
      */
     private CompletionStage<DeclaredQueue> refuseUnlessDeleted(QueueName name, CompletionStage<DeclaredQueue> refusal) {
         QueueHandle previousHandle = services.queues().find(name);
@@ -272,11 +271,11 @@ final class QueueDeclarations {
                         : failed(DefinitionSubmitter.translate(error)));
     }
 
-    /** A queue without a leader can be deleted, but not on conditions. */
+    /** Fetches the counts for a deletion. A queue without a leader can only be deleted unconditionally. */
     private CompletionStage<QueueCounts> countsBeforeDelete(QueueName name, boolean isConditional) {
         CompletableFuture<QueueCounts> counts = fetchCounts(name).toCompletableFuture();
         if (!isConditional) {
-            // The counts are only for the answer, which does not wait for a leader that may never come.
+            // The counts only appear in the response, so do not wait indefinitely for a leader.
             Cancellable timeout = services.timers().schedule(() -> counts.complete(ZERO_COUNTS), COUNTS_TIMEOUT_NANOS);
             counts.whenComplete((fetched, error) -> timeout.cancel());
         }
@@ -309,7 +308,7 @@ final class QueueDeclarations {
                 : services.queues().find(name);
     }
 
-    /** Fails when the queue exists and belongs to another connection. */
+    /** Fails if the queue exists and belongs to another connection. */
     CompletionStage<Void> checkAccess(QueueName name, String owner) {
         return isLocked(services.definitions().image(), name, owner)
                 ? queueLocked(name)
@@ -332,7 +331,7 @@ final class QueueDeclarations {
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
         DefinitionSubmitter internalSubmitter =
                 new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
-        // A declare whose answer never came may still have been agreed: look at what is agreed now.
+        // A declaration whose response was lost may still have been committed, so catch up first.
         return services.definitions()
                 .fetchLatest()
                 .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
@@ -352,7 +351,7 @@ final class QueueDeclarations {
                 .toCompletableFuture();
     }
 
-    /** The image, caught up with the cluster once if it lacks the queue. */
+    /** Returns the definitions, after catching up with the cluster once if they lack the queue. */
     private CompletionStage<DefinitionsImage> imageForQueue(QueueName name) {
         DefinitionsImage image = services.definitions().image();
         return image.queue(name) != null

@@ -6,18 +6,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the handle of a declared queue, wherever it is led. Any thread; does not wait. */
+/** Looks up the handle of a declared queue, regardless of which node leads it. Thread-safe and non-blocking. */
 public interface QueueDirectory {
     /**
-     * Every queue of this node's metadata has a handle, the same one for each incarnation. The handle comes a moment before
-     * the definition, and goes a moment after it. Null for other names.
+     * Returns the handle of a queue in this node's metadata, or null. There is one handle per incarnation. It is added
+     * just before the definition, and removed just after it.
      */
     @Nullable
     QueueHandle find(QueueName name);
 
     /**
-     * Completes when the leader of a new queue accepts publishes, or after some seconds; never fails. Earlier publishes
-     * would wait for the leader and be sent twice.
+     * Completes when the leader of a new queue accepts publishes, or after a timeout of a few seconds; never fails.
+     * Earlier publishes would wait for the leader and be sent twice.
      */
     default CompletionStage<?> whenReady(QueueName name) {
         return CompletableFuture.completedFuture(null);

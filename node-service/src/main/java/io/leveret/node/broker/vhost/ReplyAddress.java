@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * random.
  *
  * @param node the number of the node that the requesting client is connected to
- * @param number names the consumer there
- * @param key 22 letters
+ * @param number identifies the consumer on that node
+ * @param key a random string of 22 characters
  */
 public record ReplyAddress(int node, long number, String key) {
-    /** The name from which a client consumes, and which it sends as reply_to, to use direct reply-to. */
+    /** The pseudo-queue name that a client consumes from, and sends as reply_to, to use direct reply-to. */
     public static final String PSEUDO_QUEUE = "amq.rabbitmq.reply-to";
 
     static final int KEY_BYTES = 16;
@@ -43,7 +43,7 @@ public record ReplyAddress(int node, long number, String key) {
         return name.startsWith(PSEUDO_QUEUE);
     }
 
-    /** Parses the name of an address; null if it is not one. */
+    /** Parses an address, or returns null if the name is not a valid one. */
     public static @Nullable ReplyAddress parse(String name) {
         if (name.length() != NAME_CHARS || !name.startsWith(PREFIX)) {
             return null;
@@ -54,7 +54,7 @@ public record ReplyAddress(int node, long number, String key) {
         }
         try {
             ByteBuffer location = ByteBuffer.wrap(Base64.getUrlDecoder().decode(name.substring(PREFIX.length(), dot)));
-            // Padding among the letters makes the place shorter.
+            // Base64 padding characters would make the decoded location too short.
             return location.remaining() == LOCATION_BYTES
                     ? new ReplyAddress(location.getInt(), location.getLong(), name.substring(dot + 1))
                     : null;
@@ -63,7 +63,7 @@ public record ReplyAddress(int node, long number, String key) {
         }
     }
 
-    /** Compares in constant time, so that the time reveals nothing about the key. */
+    /** Compares the key in constant time, to prevent timing attacks. */
     boolean hasKey(String other) {
         return MessageDigest.isEqual(
                 key.getBytes(StandardCharsets.ISO_8859_1), other.getBytes(StandardCharsets.ISO_8859_1));

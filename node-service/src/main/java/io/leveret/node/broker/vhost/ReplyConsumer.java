@@ -7,6 +7,6 @@ import io.leveret.node.runtime.SerialExecutor;
 public interface ReplyConsumer {
     SerialExecutor executor();
 
-    /** Delivers one reply. Called on the executor. Drops the reply if the client has left too much unread. */
+    /** Delivers one reply, or drops it if the client has too much unread data. Called on the executor. */
     void deliver(Message message);
 }

@@ -5,27 +5,23 @@ import io.leveret.node.broker.queue.Publisher;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Delivers answers to the channels that use direct reply-to, on this node or another. Answers are not stored: they are
- * dropped if the channel is closed or its node cannot be reached. Any thread, unless a method says otherwise.
+ * Delivers replies to the local or remote channels that use direct reply-to. Replies are not stored: they are dropped
+ * if the channel is closed or its node is unreachable. Thread-safe, unless a method says otherwise.
  */
 public interface ReplyRoutes {
-    /**
-     * Registers a channel for replies.
-     *
-     * @return its address
-     */
+    /** Registers a channel for replies, and returns its address. */
     ReplyAddress open(ReplyConsumer consumer);
 
-    /** Removes a channel. */
+    /** Unregisters a channel. */
     void close(ReplyAddress address);
 
     /**
-     * Delivers a message to the channel, in the order of the calls. Called on the publisher's executor. One positive
-     * answer follows, now or later: when the message has left this node, or was dropped. Until then it counts against
-     * the bound of the publisher.
+     * Delivers a message to the channel, preserving call order. Called on the publisher's executor. One positive result
+     * follows, possibly during this call, when the message has left this node or been dropped. Until then it counts
+     * against the publisher's limit.
      */
     void deliver(Publisher publisher, long number, ReplyAddress address, Message message);
 
-    /** Whether the channel is open, as far as this node can find out. The stage never fails. */
+    /** Checks, on a best-effort basis, whether the channel is open. The stage never fails. */
     CompletionStage<Boolean> isOpen(ReplyAddress address);
 }

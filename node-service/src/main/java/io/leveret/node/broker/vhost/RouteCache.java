@@ -20,12 +20,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exchanges that this node has routed through, with the routes of earlier messages. All of it belongs to one image of
- * the definitions, and is dropped with it. Any thread. Bound: {@link #MAX_BYTES} of routes for all vhosts together; beyond
- * that the cache begins again.
+ * Caches the exchanges that this node has routed through, and their routing results. The content belongs to one image
+ * of the definitions, and is discarded when the image changes. Thread-safe. Bound: {@link #MAX_BYTES} of routes across
+ * all vhosts, above which the cache is cleared.
  */
 final class RouteCache {
-    /** About 40,000 routes to one queue each. */
+    /** Enough for about 40,000 single-queue routes. */
     static final long MAX_BYTES = 8 << 20;
 
     private static final int ROUTE_BYTES = 130;
@@ -44,17 +44,17 @@ final class RouteCache {
         }
     }
 
-    /** Frees the routes, and the image that they belong to. */
+    /** Discards the routes, and the reference to their image. */
     void clear() {
         current = new Generation(DefinitionsImage.EMPTY);
     }
 
-    /** The estimated memory of the routes. */
+    /** Returns the estimated memory use of the routes. */
     long bytes() {
         return current.bytes.get();
     }
 
-    /** The exchange in this image; null if there is none. */
+    /** Returns the entry for an exchange, or null if the image has no such exchange. */
     @Nullable
     Entry find(VhostName vhost, String name, DefinitionsImage image) {
         Generation generation = current;
@@ -93,7 +93,7 @@ final class RouteCache {
                 : policies.forExchange(image, definition.name()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
     }
 
-    /** Routes a message, and remembers the result if it holds for others. */
+    /** Routes a message, and caches the result if it is valid for other messages too. */
     List<QueueName> route(Entry entry, RoutingInput keys) {
         VhostName vhost = entry.exchange.definition().name().vhost();
         MessageRouter.Result result = MessageRouter.route(entry.exchange, keys, name -> {
@@ -141,7 +141,7 @@ final class RouteCache {
             return exchange;
         }
 
-        /** The cached route for this routing key; null if there is none. */
+        /** Returns the cached route for a routing key, or null. */
         @Nullable
         List<QueueName> cachedRoute(String routingKey) {
             List<QueueName> route = keyIndependentRoute;

@@ -5,18 +5,18 @@ import io.leveret.node.broker.queue.QueueHandle;
 import java.util.List;
 
 /**
- * Where a message goes.
+ * A message and its destinations.
  *
- * @param message what to hand to the queues: the published one
- * @param queues each once; empty for an unroutable message and for an answer to a request
- * @param replies channels that await it as the answer to a request
+ * @param message the message to pass to the queues
+ * @param queues the destination queues, without duplicates; empty for an unroutable message or a direct reply
+ * @param replies the direct reply-to addresses that receive the message
  */
 public record RoutedMessage(Message message, List<QueueHandle> queues, List<ReplyAddress> replies) {
     public RoutedMessage(Message message, List<QueueHandle> queues) {
         this(message, queues, List.of());
     }
 
-    /** How many queues and channels get the message. Each answers once. */
+    /** Returns the number of queues and channels that receive the message. Each reports one result. */
     public int destinationCount() {
         return queues.size() + replies.size();
     }
@@ -31,7 +31,7 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
         return false;
     }
 
-    /** Another message to the same targets. */
+    /** Returns a copy with a different message and the same destinations. */
     public RoutedMessage withMessage(Message other) {
         return new RoutedMessage(other, queues, replies);
     }

@@ -20,9 +20,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the messages of one vhost. Any thread. The usual message, without copy headers and to an exchange that does
- * not look at headers, costs three look-ups and one per queue; its properties are not even decoded. Handles are asked for
- * each time, since a queue that was deleted and declared again has another.
+ * Routes the messages of one vhost. Thread-safe. A typical message, with no CC or BCC header and for an exchange that
+ * ignores headers, costs three lookups plus one per queue, and its properties are not decoded. Handles are not cached,
+ * because a redeclared queue has a new one.
  */
 final class Router {
     private static final String BCC_FEATURE_FLAG = "bcc_keys";
@@ -46,7 +46,7 @@ final class Router {
     /**
      * Finds the destinations of a message.
      *
-     * @param rejectInternal whether internal exchanges refuse it
+     * @param rejectInternal whether publishing to an internal exchange is forbidden
      */
     RoutedMessage route(Message message, DefinitionsImage image, boolean rejectInternal) {
         boolean mayHaveCcHeaders = CcHeaders.mayBePresentIn(message.header());
@@ -76,7 +76,7 @@ final class Router {
         return new RoutedMessage(message, resolveHandles(queues));
     }
 
-    /** Adds the queue of copies, if the vhost has one and the message reaches a durable queue. */
+    /** Adds the vhost's standby queue, if it has one and the message is routed to a durable queue. */
     RoutedMessage withStandbyQueue(RoutedMessage routed) {
         QueueHandle standbyQueue =
                 routed.queues().isEmpty() ? null : services.queues().find(standbyQueueName);
@@ -95,7 +95,7 @@ final class Router {
         return definition != null && definition.isDurable();
     }
 
-    /** The current handles of the queues to which a message was routed. */
+    /** Resolves the queues of an earlier routing result to their current handles. */
     RoutedMessage refreshHandles(RoutedMessage earlier) {
         return new RoutedMessage(
                 earlier.message(),
@@ -103,7 +103,7 @@ final class Router {
                 earlier.replies());
     }
 
-    /** Routes a message of the default exchange to the queue with the name of its routing key. */
+    /** Routes a message through the default exchange, to the queue named by its routing key. */
     private RoutedMessage routeByDefaultExchange(Message message) {
         QueueHandle handle = MessageRouter.isAddressable(message.routingKey())
                 ? services.queues().find(name(message.routingKey()))
@@ -127,7 +127,7 @@ final class Router {
                                 .map(this::name)
                                 .toList()
                 : routeCache.route(entry, new RoutingInput(keys, headers, properties));
-        // A node of an earlier release would show BCC to consumers. None reads a delayed message.
+        // A node on an earlier release would expose BCC to consumers, but delay queues have none.
         boolean keepBcc =
                 services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
                         || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);
@@ -137,7 +137,7 @@ final class Router {
                 entry == null ? replyAddresses(keys) : List.of());
     }
 
-    /** The reply addresses among the routing keys. */
+    /** Returns the reply addresses among the routing keys. */
     private static List<ReplyAddress> replyAddresses(List<String> keys) {
         List<ReplyAddress> addresses = List.of();
         for (String key : keys) {

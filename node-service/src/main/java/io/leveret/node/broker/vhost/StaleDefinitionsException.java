@@ -1,6 +1,8 @@
 package io.leveret.node.broker.vhost;
 
-/** This node must not route now, because its definitions may be stale. Retry after {@link PublishPath#whenCurrent}. */
+/**
+ * Thrown when this node cannot route because its definitions may be stale. Retry after {@link PublishPath#whenCurrent}.
+ */
 public final class StaleDefinitionsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -25,12 +25,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One vhost: it declares and deletes exchanges, queues and bindings, and takes messages through a {@link PublishPath}.
- * Any thread. The caller checks the permissions to declare. Every other refusal is a {@link BrokerException}, with which
- * the stages fail. They complete on any thread, after this node has applied the change.
+ * Declares and deletes the exchanges, queues and bindings of one vhost, and accepts messages through a
+ * {@link PublishPath}. Thread-safe. The caller checks the permissions for declarations; any other refusal fails the
+ * returned stage with a {@link BrokerException}. Stages may complete on any thread, after this node has applied the
+ * change.
  *
  * <p>{@code owner} is the id of the client's connection, {@code <node name>/<boot>/<number>}, which may use the
- * exclusive queues that it declared. An empty owner is an administrator, or another caller without a connection.
+ * exclusive queues that it declared. An empty owner denotes an administrator, or another caller without a connection.
  */
 public final class VirtualHost {
 
@@ -46,11 +47,7 @@ public final class VirtualHost {
     private final QueueDeclarations queues;
     private final ExchangeDeclarations exchanges;
 
-    /**
-     * Creates a vhost.
-     *
-     * @param declareCount counts the declarations of queues
-     */
+    /** @param declareCount counts queue declarations */
     VirtualHost(
             VhostName name,
             VhostServices services,
@@ -86,7 +83,7 @@ public final class VirtualHost {
         this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter);
     }
 
-    /** The same vhost. Events name this author for what is declared and deleted through it. */
+    /** Returns a view of this vhost whose declarations and deletions are attributed to the given user in events. */
     public VirtualHost asUser(String author) {
         return new VirtualHost(this, author);
     }
@@ -103,19 +100,19 @@ public final class VirtualHost {
         return services.publishing().replies();
     }
 
-    /** The path for messages that the broker or its operator publishes. */
+    /** Creates the path for messages published by the broker or its operator. */
     public PublishPath publishPath(PublishSource source) {
         return new PublishPath(source, name, router, firehose, services.publishing(), null);
     }
 
-    /** The path for the messages of a user, which count in the totals of the node. */
+    /** Creates the path for a user's messages, which are counted in the node's totals. */
     public PublishPath publishPath(
             PublishSource source, PermissionChecker permissionChecker, Supplier<Firehose.TraceContext> traceContext) {
         return publishPath(
                 source, permissionChecker, traceContext, services.publishing().totals());
     }
 
-    /** The path for a publisher that has its own counters. */
+    /** Creates the path for a publisher that has its own counters. */
     public PublishPath publishPath(
             PublishSource source,
             PermissionChecker permissionChecker,
@@ -130,15 +127,12 @@ public final class VirtualHost {
                 new PublishPath.UserContext(permissionChecker, traceContext, publishRecorder));
     }
 
-    /**
-     * Updates an earlier result. Queues that were deleted since then are missing, and a queue that was declared again
-     * is the new one.
-     */
+    /** Refreshes an earlier routing result: drops deleted queues, and replaces redeclared ones. */
     public RoutedMessage refreshHandles(RoutedMessage earlier) {
         return router.refreshHandles(earlier);
     }
 
-    /** Completes when this node has applied everything that the cluster had agreed on before this call. */
+    /** Completes when this node has applied everything that the cluster had committed before this call. */
     public CompletionStage<Void> catchUp() {
         return DefinitionSubmitter.translateFailure(services.definitions().fetchLatest());
     }
@@ -148,7 +142,7 @@ public final class VirtualHost {
         return services.definitions().currentImage() != null;
     }
 
-    /** Generates a unique name. For the prefix {@code amq.gen} it is {@code amq.gen-} and 22 characters. */
+    /** Generates a unique name: the prefix, a hyphen and 22 random characters. */
     public String generateName(String prefix) {
         byte[] bytes = new byte[NAME_BYTES];
         services.randomness().fill(bytes);
@@ -162,7 +156,7 @@ public final class VirtualHost {
     /**
      * Declares a queue for a user who may not be allowed to create it.
      *
-     * @param errorIfAbsent the failure if there is no such queue; null if the user may create it
+     * @param errorIfAbsent the exception to fail with if there is no such queue; null if the user may create it
      */
     public CompletionStage<DeclaredQueue> declareQueue(
             QueueDeclaration declaration, String owner, @Nullable RuntimeException errorIfAbsent) {
@@ -177,20 +171,12 @@ public final class VirtualHost {
         return queues.declarePassive(queueName(queue), owner);
     }
 
-    /**
-     * Deletes a queue.
-     *
-     * @return the number of messages in it; 0 if there is no such queue
-     */
+    /** Deletes a queue, and returns its message count, or 0 if there is no such queue. */
     public CompletionStage<Long> deleteQueue(String queue, boolean isIfUnused, boolean isIfEmpty, String owner) {
         return queues.delete(queueName(queue), isIfUnused, isIfEmpty, owner);
     }
 
-    /**
-     * Removes the ready messages of a queue.
-     *
-     * @return their number
-     */
+    /** Removes the ready messages of a queue, and returns their number. */
     public CompletionStage<Long> purge(String queue, String owner) {
         return openQueue(queue, owner)
                 .thenCompose(QueueHandle::purge)
@@ -202,12 +188,14 @@ public final class VirtualHost {
         return queues.open(queueName(queue), owner);
     }
 
-    /** The queue if this node knows it and the owner may use it. This is the fast path of {@link #openQueue}. */
+    /**
+     * Returns the queue, or null if it is unknown locally or locked by another owner. Fast path for {@link #openQueue}.
+     */
     public @Nullable QueueHandle findQueue(String queue, String owner) {
         return queues.find(queueName(queue), owner);
     }
 
-    /** The consumer timeout of a queue: the lower one of its argument and its policy. Empty if it has none of its own. */
+    /** Returns a queue's consumer timeout: the lower of its argument and its policy, or empty if neither is set. */
     public OptionalLong consumerTimeoutMillis(QueueName queue) {
         DefinitionsImage image = services.definitions().image();
         QueueDefinition definition = image.queue(queue);
@@ -244,7 +232,7 @@ public final class VirtualHost {
     /**
      * Declares an exchange for a user who may not be allowed to create it.
      *
-     * @param errorIfAbsent the failure if there is no such exchange; null if the user may create it
+     * @param errorIfAbsent the exception to fail with if there is no such exchange; null if the user may create it
      */
     public CompletionStage<Void> declareExchange(
             ExchangeDefinition definition, @Nullable RuntimeException errorIfAbsent) {
@@ -270,10 +258,7 @@ public final class VirtualHost {
         return exchanges.unbind(binding(source, Kind.EXCHANGE, destination, bindingKey, arguments));
     }
 
-    /**
-     * Deletes the exclusive queues of a closed connection. Never fails, and tries again while the cluster gives no
-     * answer.
-     */
+    /** Deletes the exclusive queues of a closed connection. Never fails; retries while the cluster is unavailable. */
     public CompletionStage<Void> deleteExclusiveQueues(String owner) {
         return queues.deleteExclusiveQueues(owner);
     }

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** The vhosts of the cluster, as this node knows them. Any thread. */
+/** Registry of the vhosts in this node's metadata. Thread-safe. */
 public final class VirtualHosts {
-    /** Far above the serials of clients. Owners of exclusive queues must differ. */
+    /** Far above the serial numbers of client connections, so that the owner ids of exclusive queues never collide. */
     private static final long FIRST_SERIAL = 1L << 61;
 
     private final VhostServices services;
@@ -43,12 +43,12 @@ public final class VirtualHosts {
         delta.vhostsDeleted().forEach(vhostsByName::remove);
     }
 
-    /** A number for an owner that is not a client, unique while the broker runs. */
+    /** Returns a serial number for an owner that is not a client connection, unique while the broker runs. */
     public long nextSerial() {
         return serials.getAndIncrement();
     }
 
-    /** A new publisher. @param isResentByOthers see {@link ConfirmAggregator#isResentByOthers} */
+    /** Creates a publisher. See {@link ConfirmAggregator#isResentByOthers} for the flag. */
     public ConfirmAggregator newPublisher(SerialExecutor executor, boolean isResentByOthers) {
         return new ConfirmAggregator(executor, memory(), isResentByOthers, null);
     }
@@ -69,12 +69,12 @@ public final class VirtualHosts {
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, fallback));
     }
 
-    /** How often clients of this node have declared a queue, whether it was there or not. */
+    /** Returns the number of queue declarations by this node's clients, including those of existing queues. */
     public long queueDeclareCount() {
         return declareCount.sum();
     }
 
-    /** Publishes an event of the broker in the default vhost. It is dropped while its queues are too slow. */
+    /** Publishes a broker event in the default vhost. The event is dropped if its queues cannot keep up. */
     public void publishEvent(Message event) {
         VirtualHost vhost = find(PredeclaredExchanges.EVENTS.vhost());
         if (vhost != null) {
@@ -82,7 +82,7 @@ public final class VirtualHosts {
         }
     }
 
-    /** Null when this node's metadata has no such vhost. The same object while the vhost exists. */
+    /** Returns the vhost, or null if it is not in the local metadata. The instance is reused while it exists. */
     public @Nullable VirtualHost find(VhostName name) {
         if (services.definitions().image().vhost(name) == null) {
             vhostsByName.remove(name);
@@ -92,7 +92,7 @@ public final class VirtualHosts {
                 name, key -> new VirtualHost(key, services, declareCount, tracePublisher, routeCache));
     }
 
-    /** As {@link #find}, after this node has caught up with the cluster once if it knows no such vhost. */
+    /** Like {@link #find}, but first catches up with the cluster once if the vhost is unknown locally. */
     public CompletionStage<@Nullable VirtualHost> lookUp(VhostName name) {
         VirtualHost found = find(name);
         return found != null

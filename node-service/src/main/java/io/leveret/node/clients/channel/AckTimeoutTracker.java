@@ -1,20 +1,20 @@
 package io.leveret.node.clients.channel;
 
 /**
- * Finds out whether a delivery from one queue has been unsettled for longer than the timeout. Pure; {@link #checkOverdue} is
- * called at least every {@link #intervalNanos}, and notices the timeout never early, and at most one interval and two
- * calls late.
+ * Detects deliveries from one queue that stay unsettled for longer than the timeout. {@link #checkOverdue} must be
+ * called at least every {@link #intervalNanos}. It never reports a timeout early, and is late by at most one interval
+ * plus two calls.
  *
- * <p>Deliveries have no time of their own. One call in an interval records the next delivery tag with the time.
- * The oldest unsettled
- * delivery is overdue when its tag is lower than a recorded one that is older than the timeout.
+ * <p>Deliveries are not timestamped individually. Instead, one call per interval records a mark: the next delivery tag
+ * and the current time. The oldest unsettled delivery is overdue if its tag is below a mark that is older than the
+ * timeout. Deterministic.
  */
 final class AckTimeoutTracker {
-    /** Marks per timeout: one a minute with the default of half an hour. */
+    /** Number of marks per timeout period, which is one per minute with the default of 30 minutes. */
     private static final int MARKS_PER_TIMEOUT = 30;
 
     private static final long MIN_INTERVAL_NANOS = 10_000_000;
-    /** Enough for the marks that are younger than the timeout, and an older one. */
+    /** Enough for all marks within the timeout period, plus an older one. */
     private static final int MAX_MARKS = MARKS_PER_TIMEOUT + 2;
 
     private final long timeoutMillis;
@@ -23,7 +23,7 @@ final class AckTimeoutTracker {
     private int head;
     private int markCount;
 
-    /** @param timeoutMillis 1 or more */
+    /** @param timeoutMillis must be positive */
     AckTimeoutTracker(long timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
     }
@@ -36,15 +36,15 @@ final class AckTimeoutTracker {
         return Math.min(millis, Long.MAX_VALUE / 4_000_000) * 1_000_000;
     }
 
-    /** The longest time between two calls of {@link #checkOverdue}. */
+    /** Returns the maximum time allowed between two calls to {@link #checkOverdue}. */
     static long intervalNanos(long timeoutMillis) {
         return Math.max(MIN_INTERVAL_NANOS, toNanos(timeoutMillis) / MARKS_PER_TIMEOUT);
     }
 
     /**
-     * Whether the oldest unsettled delivery is overdue.
+     * Returns whether the oldest unsettled delivery is overdue, and records a mark if one is due.
      *
-     * @param oldestTag tag of the oldest unsettled delivery; 0 when there is none
+     * @param oldestTag tag of the oldest unsettled delivery, or 0 if there is none
      * @param nextTag tag of the next delivery
      */
     boolean checkOverdue(long nowNanos, long oldestTag, long nextTag) {

@@ -11,11 +11,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of one channel, one after the other. A command that waits for the cluster or for an authentication
- * backend suspends the channel, and later commands wait in its backlog. Used on the connection's event loop.
+ * Runs the commands of one channel, in sequence. A command that waits for the cluster or for an authentication backend
+ * suspends the channel, and later commands wait in its backlog. Used on the connection's event loop.
  *
- * <p>Bound: the connection stops reading at {@link #MAX_BACKLOG_COMMANDS} or {@link #MAX_BACKLOG_BYTES}. The commands of its last read
- * may exceed that. Waiting commands count in the connection's memory until the channel has caught up.
+ * <p>Bound: the connection stops reading at {@link #MAX_BACKLOG_COMMANDS} or {@link #MAX_BACKLOG_BYTES}. The commands
+ * from its last read may exceed that. Waiting commands are charged to the connection's memory until the channel has
+ * caught up.
  */
 public final class ChannelCommands {
     private static final int MAX_BACKLOG_COMMANDS = 1024;
@@ -32,16 +33,19 @@ public final class ChannelCommands {
     private boolean isRunning;
     private boolean isOpen = true;
 
-    /** The channel of a protocol. */
+    /** The protocol-specific channel that executes the commands. */
     public interface Runner extends ChannelContext {
-        /** Runs a command. It is repeated if a check of rights has to ask a backend. */
+        /** Runs a command. It is run again if a permission check has to wait for a backend. */
         void run(Object command);
 
-        /** A command was refused, or what it waited for has failed. */
+        /** Called when a command is refused, or the operation it waited for fails. */
         void onCommandFailed(Throwable cause);
     }
 
-    /** @param protocolErrors what commands throw beside {@link ClientErrorMapper}. Anything else is a bug, and breaks the connection */
+    /**
+     * @param protocolErrors the exception type that commands may throw besides those known to
+     *     {@link ClientErrorMapper}; any other exception is a bug, and closes the connection
+     */
     public ChannelCommands(ConnectionContext context, Runner runner, Class<? extends RuntimeException> protocolErrors) {
         this.context = context;
         this.runner = runner;
@@ -75,19 +79,19 @@ public final class ChannelCommands {
         context.window().memory().retain(bytes);
     }
 
-    /** The running command goes on in these steps, before all commands that wait. */
+    /** Schedules the remaining steps of the running command, ahead of all waiting commands. */
     public void runFirst(List<?> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             backlog.addFirst(steps.get(i));
         }
     }
 
-    /** Whether commands must wait: one is running, or the client has left too many answers unread. */
+    /** Whether commands must wait because one is in progress, or the client has too many unread responses. */
     private boolean mustWait() {
         return isSuspended || isRunning || context.sendBuffer().isSlowReader();
     }
 
-    /** Runs the commands that can run now. */
+    /** Runs waiting commands until the backlog is empty or the channel is suspended. */
     public void drain() {
         while (!mustWait() && isOpen) {
             Object command = backlog.poll();
@@ -127,7 +131,7 @@ public final class ChannelCommands {
         if (!isOpen && error != null) {
             return;
         }
-        // True when the stage was complete at once: run() is the caller then, and drains the backlog.
+        // True if the stage was already complete, in which case run() is the caller and drains the backlog.
         boolean wasRunning = isRunning;
         isRunning = true;
         try {
@@ -155,7 +159,7 @@ public final class ChannelCommands {
         return isOpen;
     }
 
-    /** Drops the commands that wait, and takes no more. */
+    /** Drops the waiting commands, and ignores any further ones. */
     public void close() {
         isOpen = false;
         clear();

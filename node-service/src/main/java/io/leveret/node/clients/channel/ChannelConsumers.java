@@ -26,10 +26,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving side of a channel: consumers, basic.get, and the settling of deliveries. Enforces the prefetch of the
- * channel; queues enforce the prefetch of single consumers. Used on the connection's event loop.
+ * The consuming side of a channel: consumers, basic.get and settlements. Enforces the channel-wide prefetch; the queues
+ * enforce the per-consumer prefetch. Used on the connection's event loop.
  *
- * <p>Bound: {@link ChannelPrefetch} limits unsettled deliveries, also when the client sets no prefetch for the channel.
+ * <p>Bound: {@link ChannelPrefetch} limits unsettled deliveries, even if the client sets no prefetch for the channel.
  */
 public final class ChannelConsumers implements ConsumerSession.Host {
     private final ChannelContext channel;
@@ -39,7 +39,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     private final ConsumerTable consumers;
     private final Map<GetKey, GetSession> gets = new HashMap<>();
     private final DirectReplies replies;
-    /** Counts the deliveries to consumers, not those of basic.get. */
+    /** Counts deliveries to consumers, but not those of basic.get. */
     private final ChannelPrefetch channelPrefetch;
 
     private int prefetch;
@@ -48,9 +48,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     /** Null until the channel is in transaction mode. */
     private @Nullable SettlementBuffer transaction;
 
-    /** Holds the settlements of a channel in transaction mode until the commit. */
+    /** Buffers the settlements of a transactional channel until the commit. */
     interface SettlementBuffer {
-        /** The client has settled the delivery with this tag and number. */
+        /** Buffers the client's settlement of a delivery. */
         void settle(long tag, DeliverySession session, long number, Settlement settlement);
     }
 
@@ -66,31 +66,30 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         channelPrefetch.setLimit(context.limits().consumers().channelPrefetch());
     }
 
-    /** Direct reply-to on this channel. */
     public DirectReplies replies() {
         return replies;
     }
 
-    /** A consumer as the client asks for it. An empty tag is generated. */
+    /** The parameters of basic.consume. If the tag is empty, one is generated. */
     public record ConsumeRequest(
             String queue, String tag, boolean isNoAck, boolean isExclusive, Map<String, @Nullable Object> arguments) {}
 
-    /** The message of one {@link #get}, and how many are ready behind it. */
+    /** The result of {@link #get}: the message, and the number of ready messages remaining. */
     public record GetResult(long tag, boolean isRedelivered, Message message, int ready) {}
 
-    /** Sets the prefetch of all consumers together. */
+    /** Sets the prefetch shared by all consumers of the channel. */
     public void setChannelPrefetch(int deliveries, boolean keepConsumerPrefetch) {
         channelPrefetch.setLimit(deliveries);
         prefetch = keepConsumerPrefetch ? prefetch : 0;
     }
 
-    /** Sets the prefetch of each later consumer. */
+    /** Sets the per-consumer prefetch for consumers created from now on. */
     public void setConsumerPrefetch(int deliveries) {
         prefetch = deliveries;
-        channelPrefetch.setLimit(0); // as in RabbitMQ: the later call counts
+        channelPrefetch.setLimit(0); // as in RabbitMQ, the last call wins
     }
 
-    /** @param onOpened gets the tag, before the first delivery */
+    /** @param onOpened receives the consumer tag before the first delivery */
     public void consume(ConsumeRequest request, Consumer<String> onOpened) {
         String name = request.queue();
         boolean isDirectReplyTo = name.equals(ReplyAddress.PSEUDO_QUEUE);
@@ -126,8 +125,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,
-                // What the channel's prefetch has no room for returns to the queue, so the channel acks in place of the
-                // client.
+                // Deliveries over the channel's prefetch must be requeued, so the channel acks for the client.
                 request.isNoAck() && channelPrefetch.limit() == 0,
                 request.isExclusive(),
                 request.isNoAck() ? 0 : prefetch,
@@ -143,7 +141,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
                     onOpened.accept(tag);
                     session.activate();
                     if (consumers.get(tag) != session) {
-                        channel.onConsumerCancelled(tag); // the queue ended the consumer before consume-ok
+                        channel.onConsumerCancelled(tag); // the queue cancelled the consumer before consume-ok
                     }
                 },
                 failure -> {
@@ -164,8 +162,8 @@ public final class ChannelConsumers implements ConsumerSession.Host {
             }
             onCancelled.run();
         } else if (session.options().isNoAck()) {
-            // The queue counts the deliveries on their way as settled, so the client must get them before cancel-ok.
-            // The answer to counts() arrives after them.
+            // The queue treats in-flight deliveries as settled, so the client must receive them before cancel-ok. The
+            // response to counts() arrives after them.
             session.cancelAtQueue();
             Consumer<@Nullable Object> finish = ignored -> {
                 session.cancel();
@@ -190,7 +188,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
-    /** @param callback gets null when no message is ready */
+    /** @param callback receives the message, or null if none is ready */
     public void get(String name, boolean isNoAck, Consumer<@Nullable GetResult> callback) {
         context.permissionChecker().checkReadQueue(context.queueName(name));
         QueueHandle cached = context.vhost().findQueue(name, context.owner());
@@ -294,7 +292,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
-    /** Sends the answer to a request to the client. */
+    /** Sends a direct reply to the client. */
     private void deliverReply(ChannelContext.DeliveryWriter writer, Message message) {
         counters.otherDeliveries.deliveredNoAck++;
         writer.write(unacked.skipTag(), false, message);
@@ -332,28 +330,28 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return transaction != null;
     }
 
-    /** The channel enters transaction mode: from now on the transaction holds what the client settles. */
+    /** Enters transaction mode, in which the given transaction buffers the client's settlements. */
     void bufferSettlements(SettlementBuffer buffer) {
         transaction = buffer;
     }
 
-    /** A commit settles deliveries from..to of a session, inclusive. */
+    /** Applies a commit's settlement of the deliveries from..to (inclusive) of a session. */
     void applySettlement(DeliverySession session, long from, long to, Settlement settlement) {
         settleRange(session, from, to, settlement);
         session.flushAcks();
     }
 
-    /** A commit has settled all that it held. */
+    /** Called when a commit has applied all its settlements. */
     void onSettlementsApplied() {
         channelPrefetch.resumeIfBelowLimit();
     }
 
-    /** A rollback: the delivery is unsettled again, under the same tag. */
+    /** Makes a delivery unsettled again under the same tag, for a rollback. */
     void restore(long tag, DeliverySession session, long number) {
         unacked.restore(tag, session, number);
     }
 
-    /** Completes when the ids of all unsettled deliveries are known: a commit settles messages by their ids. */
+    /** Requests the message ids of all unsettled deliveries, which a commit needs. Completes when they are known. */
     CompletionStage<Void> requestMessageIds() {
         List<CompletableFuture<Void>> requests = new ArrayList<>();
         for (DeliverySession session : sessions()) {
@@ -365,7 +363,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return CompletableFuture.allOf(requests.toArray(new CompletableFuture<?>[0]));
     }
 
-    /** All sessions, with those of cancelled consumers that still have unsettled deliveries. */
+    /** Returns all sessions, including those of cancelled consumers that still have unsettled deliveries. */
     private Set<DeliverySession> sessions() {
         Set<DeliverySession> sessions = new LinkedHashSet<>(consumers.all());
         sessions.addAll(gets.values());
@@ -389,14 +387,14 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         channelPrefetch.resumeIfBelowLimit();
     }
 
-    /** The socket accepts more bytes again. */
+    /** Called when the socket becomes writable again. */
     public void onWritable() {
         if (!consumers.all().isEmpty()) {
             new ArrayList<>(consumers.all()).forEach(ConsumerSession::onWritable);
         }
     }
 
-    /** The channel closes: the queues requeue its unsettled deliveries. */
+    /** Closes all sessions, which makes the queues requeue their unsettled deliveries. */
     void close() {
         replies.close();
         Set<DeliverySession> sessions = sessions();
@@ -443,6 +441,6 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         return list;
     }
 
-    /** One subscription for basic.get: there is one for each queue and acknowledgement mode. */
+    /** Identifies a basic.get subscription. There is one per queue and acknowledgement mode. */
     private record GetKey(QueueHandle queue, boolean isNoAck) {}
 }

@@ -8,25 +8,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel as its parts see it. They answer the client through it, and suspend the channel while they wait for the
- * cluster. Used on the connection's event loop.
+ * The interface through which a channel's components respond to the client, and suspend the channel while they wait for
+ * the cluster. Used on the connection's event loop.
  */
 public interface ChannelContext {
     int number();
 
-    /** The connection's name and the number in parentheses. */
+    /** Returns the connection's name, followed by the channel number in parentheses. */
     String name();
 
-    /** @param isMultiple whether the confirm is for all publishes up to this tag that have had none */
+    /** @param isMultiple whether the confirm covers all unconfirmed publishes up to this tag */
     void confirm(long tag, boolean isMultiple, boolean isConfirmed);
 
-    /** A mandatory publish has reached no queue. */
+    /** Returns an unroutable mandatory message to the client. */
     void returnMessage(Message message);
 
-    /** Where the deliveries to a new consumer go. */
+    /** Creates the writer for a new consumer's deliveries. */
     DeliveryWriter writerFor(String consumerTag);
 
-    /** The queue has ended a consumer. */
+    /** Called when the queue has cancelled a consumer. */
     void onConsumerCancelled(String consumerTag);
 
     /** Sends deliveries to one consumer. */
@@ -38,8 +38,8 @@ public interface ChannelContext {
     boolean isOpen();
 
     /**
-     * Runs a command that begins with checks of rights. While a backend is asked, the channel is suspended. Once
-     * the channel has ended, nothing runs.
+     * Runs a command that starts with permission checks, suspending the channel while a backend is queried. Does
+     * nothing once the channel is closed.
      */
     default void runAuthorized(Runnable command) {
         try {
@@ -51,7 +51,7 @@ public interface ChannelContext {
         }
     }
 
-    /** Runs a command again when the backend has answered. */
+    /** Retries a command when the backend has responded. */
     default void retryAfter(AuthorizationPendingException pending, Runnable command) {
         await(pending.completion(), ignored -> runAuthorized(command));
     }
@@ -62,11 +62,11 @@ public interface ChannelContext {
     }
 
     /**
-     * Suspends the channel until the stage completes: its later commands wait, those of other channels go on.
+     * Suspends the channel until the stage completes. Its later commands wait; other channels are unaffected.
      *
      * @param onSuccess continues the command
-     * @param onFailure returns true when it has handled the failure, and may throw another one; otherwise the failure
-     *     closes the channel
+     * @param onFailure returns true if it has handled the failure, and may throw a different exception; otherwise the
+     *     failure closes the channel
      */
     <T extends @Nullable Object> void await(
             CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure);

@@ -11,40 +11,40 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The prefetch of a whole channel. All its consumers pause while the client has that many unsettled deliveries. When there
- * is room again, those whose queues have more to deliver take turns: a queue that is near would otherwise take all the room
- * before another one hears of it. Used on the connection's event loop.
+ * Enforces the channel-wide prefetch. All consumers pause while the client has that many unsettled deliveries. When
+ * capacity frees up, those with more to deliver resume in turns; otherwise a local queue would use it all before a
+ * remote one is notified. Used on the connection's event loop.
  */
 final class ChannelPrefetch {
-    /** Limits a client that never settles and sets no prefetch: so many deliveries take about 40 MB. */
+    /** Limit for a client that sets no prefetch and never settles. This many deliveries take about 40 MB. */
     private static final int MAX_UNACKED = 1 << 20;
-    /** A consumer that does not use its turn for so long has nothing to deliver. */
+    /** A consumer that does not use its turn within this time is assumed to have nothing to deliver. */
     private static final long TURN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** A consumer that was idle may catch up by so many times the limit, while the others wait. */
+    /** How far a previously idle consumer may catch up while the others wait, as a multiple of the limit. */
     private static final long MAX_LAG_FACTOR = 4;
 
     private final SerialExecutor executor;
     private final Collection<ConsumerSession> consumers;
-    /** Consumers that used up the room, or found none. The one that was served least has the next turn. */
+    /** Consumers that reached the limit or were blocked by it. The least served one has the next turn. */
     private final LinkedHashSet<ConsumerSession> waitingConsumers = new LinkedHashSet<>();
 
     private int limit;
     private int unackedCount;
     private long maxServed;
     private boolean isPaused;
-    /** Has its turn, and has not delivered yet. */
+    /** The consumer whose turn it is, until it delivers. */
     private @Nullable ConsumerSession turnHolder;
 
     private Cancellable turnTimer = () -> {};
 
-    /** @param consumers all consumers of the channel, as they come and go */
+    /** @param consumers a live view of the channel's consumers */
     ChannelPrefetch(SerialExecutor executor, Collection<ConsumerSession> consumers) {
         this.executor = executor;
         this.consumers = consumers;
     }
 
-    /** The number of unsettled deliveries that the client allows; 0 if it sets no limit. */
+    /** Returns the maximum number of unsettled deliveries set by the client, or 0 for no limit. */
     int limit() {
         return limit;
     }
@@ -59,7 +59,7 @@ final class ChannelPrefetch {
         return unackedCount >= (limit == 0 ? MAX_UNACKED : limit);
     }
 
-    /** The consumer has sent a delivery that the client must settle. */
+    /** Called when a consumer has sent a delivery that the client must settle. */
     void onDelivered(ConsumerSession consumer) {
         unackedCount++;
         consumer.servedCount = Math.max(consumer.servedCount + 1, maxServed - MAX_LAG_FACTOR * limit);
@@ -67,19 +67,19 @@ final class ChannelPrefetch {
         if (isReached()) {
             pause(consumer);
         } else if (consumer == turnHolder) {
-            // Its queue delivers what it has in one batch. The room that is left then is for the others.
+            // The queue delivers what it has in one batch. Any capacity left after that goes to the others.
             turnHolder = null;
             turnTimer.cancel();
             turnTimer = executor.schedule(() -> endTurn(consumer), 0);
         }
     }
 
-    /** Deliveries to consumers are settled. {@link #resumeIfBelowLimit} follows. */
+    /** Called when consumer deliveries are settled. {@link #resumeIfBelowLimit} must follow. */
     void onSettled(int deliveries) {
         unackedCount -= deliveries;
     }
 
-    /** There is no room, and this consumer may have more to deliver. */
+    /** Pauses all consumers because the limit is reached, and queues the given one for a turn. */
     void pause(ConsumerSession consumer) {
         waitingConsumers.add(consumer);
         if (!isPaused) {
@@ -122,7 +122,6 @@ final class ChannelPrefetch {
         }
     }
 
-    /** The channel has closed. */
     void close() {
         turnTimer.cancel();
         waitingConsumers.clear();

@@ -26,15 +26,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishing side of a channel: takes each publish along the {@link PublishPath}, and confirms it. Every publish
- * has a number, in confirm mode or not, and each of its queues answers it once. Used on the connection's event loop.
+ * The publishing side of a channel: passes each publish through the {@link PublishPath}, and confirms it. Every publish
+ * has a sequence number, even outside confirm mode, and each destination queue reports one result for it. Used on the
+ * connection's event loop.
  */
 public final class ChannelPublisher implements Publisher, PublishPath.SequenceAssigner {
-    /** The number of remembered queues from which deleted ones are removed. */
+    /** Minimum number of tracked queues at which deleted ones are pruned. */
     private static final int MIN_PRUNE_THRESHOLD = 64;
-    /** Memory of one range of message ids. */
+    /** Memory used by one range of message ids. */
     private static final int RANGE_BYTES = 24;
-    /** Cheaper copies are charged to the window without a reservation, which would take a lock for each message. */
+    /** Copies up to this total cost are charged without a reservation, which would take a lock for each message. */
     private static final int MAX_UNRESERVED_COPY_BYTES = PublishMemory.STEP_BYTES;
 
     private final ChannelContext channel;
@@ -46,7 +47,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private final PublisherConfirms.Sink confirmSink;
     private final BiConsumer<IncomingPublish, RoutedMessage> dispatchCallback = this::dispatch;
     private final Runnable windowListener = this::scheduleBatchEnd;
-    /** The queues that this channel has published to: they are told when it closes. */
+    /** The queues that this channel has published to, which are notified when it closes. */
     private final Map<QueueHandle, QueuePublishCounts> queues = new IdentityHashMap<>();
 
     private int pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -54,19 +55,19 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     @Nullable
     private QueueHandle lastQueue;
 
-    /** Shared by the queues that are too many to be listed. */
+    /** Placeholder counts shared by the queues that exceed the listing limit. */
     private final QueuePublishCounts unlistedCounts = new QueuePublishCounts("");
 
-    /** The counts of the last queue, so that a publish needs no look-up for them. */
+    /** The counts of the last queue, cached to avoid a lookup per publish. */
     private QueuePublishCounts lastQueueCounts = unlistedCounts;
 
-    /** The number of the publish that is being passed to its queues. */
+    /** The sequence number of the publish currently being sent to its queues. */
     private long currentNumber;
 
     /** Null until the channel is in transaction mode. */
     private @Nullable PublishBuffer transaction;
 
-    /** Set while a publish waits for the window, or for the reservation of its copies. */
+    /** Set while a publish is waiting for the window, or for the reservation of its copies, respectively. */
     private @Nullable CompletableFuture<Void> windowOpened;
 
     private @Nullable CompletableFuture<Void> copiesReserved;
@@ -76,21 +77,21 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private boolean isClosed;
 
     /**
-     * A publish with its message.
+     * A message received from the client, with its publish flags.
      *
-     * @param isPlain whether no property needs a check: there are no headers, expiration, user id or direct reply-to
+     * @param isPlain true if no property needs validation: there are no headers, expiration, user id or direct reply-to
      */
     public record IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {}
 
-    /** Holds the publishes of a channel in transaction mode until the commit, which gives them to {@link #enqueue}. */
+    /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
     interface PublishBuffer {
-        /** A publish that the user may make, with the queues it is routed to. */
+        /** Buffers an authorised and routed publish. */
         void publish(IncomingPublish incomingPublish, RoutedMessage routed);
 
-        /** A queue has answered a publish, or a settlement, of this channel. */
+        /** Called with a queue's result for a publish or settlement of this channel. */
         void onPublishResult(long number, boolean isConfirmed);
 
-        /** The answers of one batch are all in: a commit may continue. */
+        /** Called after the results of a batch have arrived, so that a commit can continue. */
         void advance();
     }
 
@@ -124,7 +125,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         counters.onConfirmSelected();
     }
 
-    /** The channel enters transaction mode: from now on the transaction holds what the client publishes. */
+    /** Enters transaction mode, in which the given transaction buffers the client's publishes. */
     void bufferPublishes(PublishBuffer buffer) {
         transaction = buffer;
     }
@@ -134,7 +135,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return publishPath.isInBatch();
     }
 
-    /** Whether a publish waits for this node's routing lease, or for memory. */
+    /** Whether a publish is waiting for this node's routing lease, or for memory. */
     public boolean hasWaitingPublish() {
         return isAwaitingLease || windowOpened != null || copiesReserved != null;
     }
@@ -152,7 +153,9 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         admit(incomingPublish, dispatchCallback, false);
     }
 
-    /** The first half of {@link #publish}: checks and routes a message. {@link #dispatch} may follow. */
+    /**
+     * Validates and routes a message. This is the first half of {@link #publish}, and {@link #dispatch} is the second.
+     */
     public void admit(IncomingPublish incomingPublish, Consumer<RoutedMessage> onRouted) {
         admitAuthorized(incomingPublish, (ignored, routed) -> onRouted.accept(routed), false);
     }
@@ -191,15 +194,14 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     private RoutedMessage admit(IncomingPublish incomingPublish) {
         if (transaction != null) {
-            scheduleBatchEnd(); // which asks for the permission again
+            scheduleBatchEnd(); // ending the batch makes the next publish recheck the permission
         }
         return publishPath.admitInBatch(incomingPublish.message(), incomingPublish.isPlain());
     }
 
     /**
-     * Sends a request to a queue after the publishes of the current batch. A client that publishes, and then counts,
-     * purges or deletes, finds its own messages in the queue. The stage never completes when the channel closes before
-     * that.
+     * Sends a request to a queue after the publishes of the current batch, so that a count, purge or delete sees the
+     * client's own earlier messages. The stage never completes if the channel closes first.
      */
     public <T> CompletionStage<T> afterPublishes(Supplier<CompletionStage<T>> request) {
         if (!isBatchEndScheduled) {
@@ -214,7 +216,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return response.thenCompose(stage -> stage);
     }
 
-    /** The second half of {@link #publish}. Suspends the channel while the publish does not fit. */
+    /**
+     * Sends or buffers a routed message, as the second half of {@link #publish}. Suspends the channel while there is no
+     * capacity.
+     */
     public void dispatch(IncomingPublish incomingPublish, RoutedMessage routed) {
         RoutedMessage withReplyAddress =
                 incomingPublish.isPlain() ? routed : routed.withMessage(replies.withAddress(routed.message()));
@@ -230,8 +235,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /**
-     * A full window stops the decoding of frames, so this concerns commands that were decoded before. A channel with nothing in
-     * flight may publish, so that a stalled queue of another channel does not suspend it.
+     * Whether a publish that was decoded before the window filled up must wait. A channel with nothing in flight may
+     * always publish, so that another channel's stalled queue does not suspend it.
      */
     private boolean mustWaitForWindow() {
         return context.readingGate().isWindowClosed() && confirms.pendingCount() > 0;
@@ -247,7 +252,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /**
      * Passes a publish to its queues as soon as there is memory for its copies.
      *
-     * @return null if that is done. Otherwise the caller must not publish until the stage completes, on the event loop
+     * @return null if it was sent immediately. Otherwise the caller must not publish until the stage completes, on the
+     *     event loop
      */
     @Nullable
     CompletionStage<Void> enqueue(IncomingPublish incomingPublish, RoutedMessage routed) {
@@ -271,7 +277,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
                 }));
     }
 
-    /** Gives a publish its number and passes it to its queues. */
+    /** Assigns a sequence number to a publish, and sends it to its queues. */
     private void send(IncomingPublish incomingPublish, RoutedMessage routed, boolean isReserved) {
         Message message = routed.message();
         long number = confirms.open(context.window().add(routed, isReserved));
@@ -297,7 +303,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return currentNumber;
     }
 
-    /** Settles messages for a transaction. The queue answers as it answers a publish. */
+    /** Settles messages for a transaction. The queue reports the result as it does for a publish. */
     void settle(QueueHandle queue, IdRangeSet ids) {
         long number = confirms.open(context.window().add(RANGE_BYTES * ids.rangeCount()));
         trackQueue(queue, "");
@@ -310,16 +316,16 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return confirms.nextNumber();
     }
 
-    /** Publishes and transactional settlements without all their answers. */
+    /** Returns the number of publishes and transactional settlements that are still waiting for a result. */
     int inFlightCount() {
         return confirms.pendingCount();
     }
 
     /**
-     * A mandatory publish that reaches no queue returns to the client. This includes answers of direct reply-to, which
-     * are delivered all the same.
+     * Returns a mandatory publish that reached no queue to the client. This includes direct replies, although they are
+     * still delivered.
      *
-     * @param isDropped whether nobody at all receives the message
+     * @param isDropped whether the message has no recipient at all
      */
     private void returnOrDrop(boolean isMandatory, Message message, boolean isDropped) {
         if (!isMandatory) {
@@ -378,7 +384,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         }
     }
 
-    /** What this channel has published to each queue, for at most {@link ChannelCounters#MAX_QUEUES} queues. */
+    /** Returns the publish counts per queue, for at most {@link ChannelCounters#MAX_QUEUES} queues. */
     List<ChannelStatistics.QueuePublishes> queuePublishCounts() {
         List<ChannelStatistics.QueuePublishes> list = new ArrayList<>();
         queues.entrySet().stream()
@@ -405,7 +411,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         }
     }
 
-    /** The channel closes: its queues are told, and later answers confirm nothing. */
+    /** Notifies the queues that the channel has closed. No confirms are sent for later results. */
     void close() {
         isClosed = true;
         windowOpened = null;

@@ -9,14 +9,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Declares, binds and deletes queues for a channel, with the user's rights. Used on the connection's event loop. */
+/**
+ * Declares, binds and deletes queues for a channel, checking the user's permissions. Used on the connection's event
+ * loop.
+ */
 public final class ChannelQueues {
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelPublisher publisher;
     private final BooleanSupplier isConnectionClosed;
 
-    /** @param isConnectionClosed whether the connection has ended. Its exclusive queues are being deleted then */
+    /**
+     * @param isConnectionClosed whether the connection has closed, in which case its exclusive queues are being deleted
+     */
     ChannelQueues(
             ChannelContext channel,
             ConnectionContext context,
@@ -42,8 +47,8 @@ public final class ChannelQueues {
     }
 
     /**
-     * Deletes the exclusive queues again if the connection ended during the declare: the first deletion may have come
-     * too early.
+     * Deletes the exclusive queues again if the connection closed during the declaration, as the first deletion may
+     * have missed the new queue.
      */
     private void deleteQueuesIfClosed() {
         if (isConnectionClosed.getAsBoolean()) {
@@ -60,7 +65,7 @@ public final class ChannelQueues {
         });
     }
 
-    /** @param onSuccess gets the number of messages that the queue had */
+    /** @param onSuccess receives the number of messages that were in the queue */
     public void delete(String queue, boolean isIfUnused, boolean isIfEmpty, Consumer<Long> onSuccess) {
         channel.runAuthorized(() -> {
             context.permissionChecker().checkDeleteQueue(context.queueName(queue));

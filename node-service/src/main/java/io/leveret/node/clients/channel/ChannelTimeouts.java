@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer timeouts of one channel. Each queue may have its own; when that changes, its time begins again. Used on the
- * connection's event loop. Bound: one entry for each subscription with unsettled deliveries.
+ * Enforces the consumer timeouts of one channel. Each queue may have its own timeout, and changing it restarts the
+ * countdown. Used on the connection's event loop. Bound: one entry per subscription with unsettled deliveries.
  */
 public final class ChannelTimeouts {
-    /** A policy may set a short timeout at any time, so channels are checked this often whatever the node's timeout is. */
+    /** Maximum check interval regardless of the node's timeout, because a policy may set a short one at any time. */
     private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConnectionContext context;
@@ -25,7 +25,7 @@ public final class ChannelTimeouts {
         this.unacked = unacked;
     }
 
-    /** The time between two calls of {@link #checkForTimeout}. */
+    /** Returns the interval at which to call {@link #checkForTimeout}. */
     public static long checkIntervalNanos(long defaultTimeoutMillis) {
         return defaultTimeoutMillis == 0
                 ? MAX_CHECK_INTERVAL_NANOS
@@ -33,9 +33,9 @@ public final class ChannelTimeouts {
     }
 
     /**
-     * The error that closes the channel of this number; null if all deliveries are in time.
+     * Returns the error that must close the channel if a delivery has timed out, or null otherwise.
      *
-     * @param defaultTimeoutMillis for queues without a timeout of their own; 0: no limit
+     * @param defaultTimeoutMillis the timeout for queues that have none of their own; 0 for no limit
      */
     public @Nullable BrokerException checkForTimeout(int channel, long defaultTimeoutMillis) {
         Map<DeliverySession, Long> oldest = unacked.oldestBySource();

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of one channel. Used on the connection's event loop.
+ * Implements transactions for one channel. Used on the connection's event loop.
  *
  * <pre>
  * NONE ──select──► HOLDING ──commit──► PUBLISHING ──all confirmed──► SETTLING ──all on disk──► commit-ok, HOLDING
@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  *                                             406 partial tx completion: the channel closes
  * </pre>
  *
- * <p>A commit settles deliveries after its publishes are confirmed, and settles none when a queue has refused a
- * publish: a client that forwards messages must not lose those that it could not publish. The channel runs no other
- * command during a commit. The connection's {@code PublishWindow} limits how many publishes of a commit are on their
- * way at a time.
+ * <p>A commit settles deliveries after its publishes are confirmed, and settles none if a queue has refused a publish,
+ * so that a client that forwards messages does not lose those it could not publish. The channel runs no other command
+ * during a commit. The connection's {@code PublishWindow} limits how many publishes of a commit are in flight.
  */
 public final class ChannelTransaction implements ChannelPublisher.PublishBuffer, ChannelConsumers.SettlementBuffer {
     private final ChannelContext channel;
@@ -38,17 +37,16 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     private final Transaction<BufferedPublish, DeliverySession> buffered = new Transaction<>();
     private Phase phase = Phase.NONE;
     private long bufferedBytes;
-    /** The number of the first publish of the running commit. */
+    /** The sequence number of the first publish of the commit in progress. */
     private long firstNumber;
 
-    /** The queues of the last held publish. Consecutive publishes to the same queues share the list. */
+    /** The queues of the last buffered publish. Consecutive publishes to the same queues share the list. */
     private List<QueueHandle> lastQueues = List.of();
 
     private boolean isWaitingForCopies;
     private boolean isRefused;
     private @Nullable CompletableFuture<Void> pendingCommit;
 
-    /** A publish that waits for the commit. */
     private record BufferedPublish(IncomingPublish content, RoutedMessage routed, int bytes) {}
 
     private enum Phase {
@@ -78,7 +76,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         return buffered.settlementCount();
     }
 
-    /** Enters transaction mode. Does nothing more when the channel is in it already. */
+    /** Enters transaction mode. Idempotent. */
     public void select(Runnable onSelected) {
         if (publisher.isConfirmMode()) {
             throw new BrokerException(
@@ -151,9 +149,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         }
     }
 
-    /**
-     * Forgets the transaction, because of a rollback or because the channel closes. Its deliveries are unsettled again.
-     */
+    /** Discards the transaction on a rollback or channel close. Its deliveries become unsettled again. */
     void discard() {
         buffered.rollback(consumers::restore);
         context.window().releaseForTransaction(bufferedBytes);
@@ -167,7 +163,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         isRefused |= !isConfirmed && number >= firstNumber;
     }
 
-    /** Continues a commit as far as it may: at its start, and whenever queues have answered. */
+    /** Advances a commit as far as possible. Called when it starts, and whenever queues have responded. */
     @Override
     public void advance() {
         CompletableFuture<Void> commitFuture = pendingCommit;
@@ -194,8 +190,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     /**
-     * Publishes as much as the window allows, and always one message: publishes of other channels may fill the window,
-     * and their answers do not continue this commit.
+     * Publishes as much as the window allows, but at least one message: other channels may fill the window, and their
+     * results do not advance this commit.
      */
     private void publishBuffered() {
         while (publisher.inFlightCount() == 0 || !context.window().isFull()) {
@@ -226,10 +222,10 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     /**
-     * Settles the deliveries of the transaction. Acks are sent twice: first with the message ids, which stay valid when
-     * the queue's leader changes, then to the subscriptions, which get new deliveries for them.
+     * Settles the transaction's deliveries. Acks are sent twice: first by message id, which survives a leader change,
+     * and then to the subscriptions, to free their prefetch.
      *
-     * @return false when the ids of acked messages are unknown, because the queue's leader was lost before it sent them
+     * @return false if the ids of acked messages are unknown, because the queue's leader failed before sending them
      */
     private boolean settleBuffered() {
         Map<QueueHandle, IdRangeSetBuilder> ackedIdsByQueue = new IdentityHashMap<>();

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a consumer's arguments. An argument that asks for something that queues here do not do is refused, so that
- * no client relies on it. Unknown arguments are kept and have no effect. Pure.
+ * Validates a consumer's arguments. An argument that requests an unsupported feature is rejected, so that no client
+ * relies on it. Unknown arguments are kept and have no effect. Deterministic.
  */
 final class ConsumerArguments {
     private static final String PRIORITY = "x-priority";
@@ -18,9 +18,9 @@ final class ConsumerArguments {
     private ConsumerArguments() {}
 
     /**
-     * What is wrong with the arguments, as a sentence; empty if they are valid.
+     * Returns an error message if the arguments are invalid.
      *
-     * @param queue the name of the queue and its vhost, as errors show them
+     * @param queue the name of the queue and its vhost, as shown in errors
      */
     static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments, String queue) {
         for (Map.Entry<String, ? extends @Nullable Object> entry : arguments.entrySet()) {

@@ -10,16 +10,15 @@ import io.leveret.node.clients.SendBuffer;
 import java.util.ArrayDeque;
 
 /**
- * One consumer. Used on the connection's event loop. Its states:
+ * The channel's side of one consumer. Used on the connection's event loop. Its states are:
  *
- * <p><em>Opening</em>: the queue has not accepted the consumer yet, or the client has not got consume-ok, which must
- * come first; deliveries are held back. <em>Active</em>: deliveries go to the client. <em>Cancelled</em>: deliveries
- * return to the queue. <em>Closed</em>: the channel has ended; deliveries are ignored, because the queue has requeued
- * them.
+ * <p><em>Opening</em>: the queue has not accepted the consumer yet, or consume-ok has not been sent; deliveries are
+ * buffered. <em>Active</em>: deliveries go to the client. <em>Cancelled</em>: deliveries are returned to the queue.
+ * <em>Closed</em>: the channel has closed; deliveries are ignored, because the queue has requeued them.
  *
- * <p>The consumer is writable while it opens. Otherwise a queue would take it for busy just after consume-ok, and would
- * expire a message with a TTL of 0 instead of delivering it. The queue's limit for deliveries on their way bounds what
- * is held back.
+ * <p>The consumer is writable while opening. Otherwise the queue would treat it as busy just after consume-ok, and
+ * would expire a message with a TTL of 0 instead of delivering it. The queue's limit on in-flight deliveries bounds the
+ * buffer.
  */
 final class ConsumerSession extends DeliverySession {
     private final Host host;
@@ -31,7 +30,7 @@ final class ConsumerSession extends DeliverySession {
     private final boolean isNoAck;
     private final ChannelContext.DeliveryWriter writer;
     private final ArrayDeque<BufferedDelivery> bufferedDeliveries = new ArrayDeque<>();
-    /** The deliveries that {@link ChannelPrefetch} counts against the share of this consumer. */
+    /** The delivery count that {@link ChannelPrefetch} uses to serve consumers fairly. */
     long servedCount;
 
     private int channelPrefetch;
@@ -39,35 +38,35 @@ final class ConsumerSession extends DeliverySession {
     private boolean isCancelledAtQueue;
     private boolean isPaused;
     private boolean isActive;
-    /** The event of its creation was published, and that of its end was not. */
+    /** Whether the consumer.created event has been published, and consumer.deleted has not. */
     private boolean isCreatedEventSent;
-    /** The queue has found this consumer not writable, and waits for {@link Subscription#resume}. */
+    /** Set when the queue has found this consumer unwritable, and is waiting for {@link Subscription#resume}. */
     private volatile boolean needsResume;
 
-    /** The channel's consumers, of which this is one. */
+    /** Callbacks to the channel that owns this consumer. */
     interface Host {
         /** Whether the channel is in transaction mode. */
         boolean isTransactional();
 
-        /** What the channel has taken from this queue. */
+        /** Returns the channel's delivery counts for a queue. */
         DeliveryCounts countsOf(QueueHandle queue);
 
         /** Whether the client has as many unsettled deliveries as the channel's prefetch allows. */
         boolean isPrefetchReached();
 
-        /** Pauses every consumer of the channel until the client settles deliveries. This one then needs a turn. */
+        /** Pauses all consumers of the channel until the client settles deliveries, and queues this one for a turn. */
         void pauseForPrefetch(ConsumerSession consumer);
 
         /** Sends one delivery to the client. */
         void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered);
 
-        /** The queue has ended this consumer. */
+        /** Called when the queue has cancelled the consumer. */
         void onCancelledByQueue(ConsumerSession session);
     }
 
     /**
-     * @param options what the queue knows
-     * @param isNoAck whether the client does not acknowledge. Then the channel may do so, see {@code options}
+     * @param options the options sent to the queue
+     * @param isNoAck whether the client consumes without acks; if {@code options} require acks, the channel sends them
      */
     ConsumerSession(
             Host host,
@@ -109,7 +108,7 @@ final class ConsumerSession extends DeliverySession {
         if (sendBuffer.isWritable()) {
             return true;
         }
-        // The socket may become writable just here. Asking again after the mark is set makes sure that it is noticed.
+        // Check again after setting the flag, in case the socket has just become writable.
         needsResume = true;
         return sendBuffer.isWritable();
     }
@@ -124,8 +123,8 @@ final class ConsumerSession extends DeliverySession {
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
         } else if (!options.isNoAck() && host.isPrefetchReached()) {
-            // A consumer that came after the others were paused must be paused, too. Otherwise the queue would at once
-            // deliver the message to it again.
+            // A consumer added after the others were paused must be paused too, or the queue would immediately
+            // redeliver the message to it.
             pause();
             host.pauseForPrefetch(this);
             subscription.returnUndelivered(number);
@@ -143,7 +142,7 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** Consume-ok was sent: deliveries may follow. */
+    /** Starts deliveries to the client. Called after consume-ok has been sent. */
     void activate() {
         isActive = true;
         isCreatedEventSent = true;
@@ -172,7 +171,7 @@ final class ConsumerSession extends DeliverySession {
         super.close();
     }
 
-    /** The socket accepts more bytes again. */
+    /** Called when the socket becomes writable again. */
     void onWritable() {
         Subscription subscription = subscription();
         if (needsResume && isActive && subscription != null && !isClosed() && !isCancelled) {
@@ -183,7 +182,7 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** Tells the queue the channel's prefetch, which no single consumer can exceed. 0: there is none. */
+    /** Passes the channel's prefetch to the queue, since no single consumer can exceed it. 0 means no limit. */
     void setChannelPrefetch(int deliveries) {
         Subscription subscription = subscription();
         if (subscription != null && !isNoAck && deliveries != channelPrefetch) {
@@ -192,7 +191,7 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** The channel's prefetch is used up. */
+    /** Pauses deliveries because the channel's prefetch limit is reached. */
     void pause() {
         Subscription subscription = subscription();
         if (!isPaused && subscription != null && !isCancelled) {
@@ -201,7 +200,7 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** The channel's prefetch allows more deliveries again. */
+    /** Resumes deliveries when the channel is below its prefetch limit again. */
     void resume() {
         Subscription subscription = subscription();
         if (isPaused && subscription != null && !isCancelled) {
@@ -210,14 +209,14 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    /** The client cancels the consumer: further deliveries return to the queue. */
+    /** Cancels the consumer at the client's request. Any further deliveries are returned to the queue. */
     void cancel() {
         isCancelled = true;
         publishDeletedEvent();
         cancelAtQueue();
     }
 
-    /** Cancels the subscription. Deliveries that are on their way still go to the client. */
+    /** Cancels the subscription. In-flight deliveries still go to the client. */
     void cancelAtQueue() {
         Subscription subscription = subscription();
         if (subscription != null && !isClosed() && !isCancelledAtQueue) {

@@ -9,7 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of one channel, by tag. Used on the connection's event loop. Bound: each has a permit of {@link AdmissionController}. */
+/**
+ * The consumers of one channel, by tag. Used on the connection's event loop. Bound: each holds a permit from
+ * {@link AdmissionController}.
+ */
 final class ConsumerTable {
     private final ConnectionContext context;
     private final Map<String, ConsumerSession> sessions = new LinkedHashMap<>();
@@ -19,7 +22,7 @@ final class ConsumerTable {
         this.context = context;
     }
 
-    /** @throws BrokerException when the channel or the node has no room for another consumer */
+    /** @throws BrokerException if the channel or the node has reached its limit for consumers */
     void add(ConsumerSession session) {
         long maxConsumers = context.limits().consumers().maxConsumers();
         if (maxConsumers >= 0 && sessions.size() >= maxConsumers) {
@@ -46,7 +49,7 @@ final class ConsumerTable {
         return sessions.get(tag);
     }
 
-    /** @return false if it was removed before; another consumer may have its tag by now */
+    /** Removes the consumer. Returns false if it was already removed, even if another one now has its tag. */
     boolean remove(ConsumerSession session) {
         String tag = session.options().consumerTag();
         AdmissionController.Permit permit = sessions.remove(tag, session) ? permits.remove(tag) : null;
@@ -56,7 +59,7 @@ final class ConsumerTable {
         return permit != null;
     }
 
-    /** A view that follows all changes. */
+    /** Returns a live view of the consumers. */
     Collection<ConsumerSession> all() {
         return sessions.values();
     }

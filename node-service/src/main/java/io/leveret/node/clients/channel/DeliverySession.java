@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription of a channel, for a consumer or for basic.get. Joins the acks of a batch into ranges, since most
+ * One subscription of a channel, for a consumer or for basic.get. Coalesces the acks of a batch into ranges, since most
  * clients settle one by one and in order. Used on the connection's event loop.
  */
 abstract class DeliverySession extends UnackedDeliveries.Source implements Subscriber {
@@ -27,14 +27,13 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     private long ackFrom;
     private long ackTo;
 
-    /** @param isTransactional whether the channel is in transaction mode: a commit settles deliveries by their ids */
+    /** @param isTransactional whether the channel is in transaction mode, in which a commit needs the message ids */
     DeliverySession(SerialExecutor executor, BooleanSupplier isTransactional, DeliveryCounts counts) {
         this.counts = counts;
         this.executor = executor;
         this.isTransactional = isTransactional;
     }
 
-    /** The queue that sends the deliveries. */
     abstract QueueHandle queue();
 
     @Override
@@ -47,7 +46,7 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
         return isTransactional.getAsBoolean();
     }
 
-    /** The queue has accepted the subscription. */
+    /** Called when the queue has accepted the subscription. */
     final void onSubscribed(Subscription newSubscription) {
         subscription = newSubscription;
         if (isClosed) {
@@ -87,7 +86,7 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
         }
     }
 
-    /** Ends the subscription. The queue requeues the unsettled deliveries. */
+    /** Closes the subscription, which makes the queue requeue the unsettled deliveries. */
     void close() {
         if (isClosed) {
             return;
@@ -99,7 +98,7 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
         }
     }
 
-    /** Sends the collected acks to the queue. Any other message to the queue must come after them. */
+    /** Sends the coalesced acks to the queue. Must be called before anything else is sent to it. */
     final void flushAcks() {
         if (ackFrom != 0 && subscription != null && !isClosed) {
             subscription.settle(ackFrom, ackTo, Settlement.ACK);

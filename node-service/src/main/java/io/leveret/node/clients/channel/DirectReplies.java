@@ -17,12 +17,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Direct reply-to on one channel. The client consumes from {@value ReplyAddress#PSEUDO_QUEUE}, which is not a queue, and
- * publishes requests with this name as reply_to. The channel replaces the name by its own address. Answers that are
- * published to the address are delivered to the consumer, without acknowledgement. A channel has one such consumer.
- * Used on the connection's event loop.
+ * Implements direct reply-to for one channel. The client consumes from the pseudo-queue
+ * {@value ReplyAddress#PSEUDO_QUEUE}, and publishes requests with this name as reply_to. The channel replaces the name
+ * with its own address. Replies published to that address are delivered to the consumer without acknowledgement. A
+ * channel has at most one such consumer. Used on the connection's event loop.
  *
- * <p>Bound: further answers are dropped while the client leaves {@link #MAX_PENDING_BYTES} unread.
+ * <p>Bound: replies are dropped while the client has {@link #MAX_PENDING_BYTES} unread.
  */
 public final class DirectReplies implements ReplyConsumer {
     public static final int MAX_PENDING_BYTES = 16 << 20;
@@ -39,13 +39,13 @@ public final class DirectReplies implements ReplyConsumer {
 
     private String consumerTag = "";
 
-    /** @param replySender delivers an answer to the consumer */
+    /** @param replySender delivers a reply to the consumer */
     DirectReplies(BiConsumer<ChannelContext.DeliveryWriter, Message> replySender, ConnectionContext context) {
         this.replySender = replySender;
         this.context = context;
     }
 
-    /** Starts the consumer. @param tag chosen by the client, or generated */
+    /** Starts the reply consumer, with a client-chosen or generated tag. */
     void consume(boolean isNoAck, String tag, ChannelContext.DeliveryWriter deliveryWriter) {
         if (!isNoAck) {
             throw new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "reply consumer cannot acknowledge");
@@ -61,12 +61,12 @@ public final class DirectReplies implements ReplyConsumer {
         return address != null && consumerTag.equals(tag);
     }
 
-    /** Whether the reply_to of these properties is the name that the channel replaces by its address. */
+    /** Whether the reply_to property is the pseudo-queue name, which the channel must replace with its address. */
     public static boolean usesDirectReplyTo(PropertyIndex properties) {
         return properties.hasValue(Property.REPLY_TO, PSEUDO_QUEUE_BYTES);
     }
 
-    /** Replaces the name in reply_to by this channel's address. Returns other messages as they are. */
+    /** Replaces the pseudo-queue name in reply_to, if present, with this channel's address. */
     Message withAddress(Message request) {
         MessageProperties properties = MessageProperties.of(request);
         if (!ReplyAddress.PSEUDO_QUEUE.equals(properties.text(Property.REPLY_TO))) {
@@ -83,7 +83,8 @@ public final class DirectReplies implements ReplyConsumer {
     }
 
     /**
-     * Whether the channel with this reply address is open. A declare of the address asks for this, and creates nothing.
+     * Checks whether the channel with this reply address is open. Declaring the address performs this check, and
+     * creates nothing.
      */
     public CompletionStage<Boolean> addressExists(String name) {
         if (name.equals(ReplyAddress.PSEUDO_QUEUE)) {
@@ -107,7 +108,7 @@ public final class DirectReplies implements ReplyConsumer {
         }
     }
 
-    /** Ends the consumer, because it is cancelled or the channel closes. */
+    /** Unregisters the consumer when it is cancelled or the channel closes. */
     void close() {
         if (address != null) {
             context.vhost().replies().close(address);

@@ -7,7 +7,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The subscription that serves basic.get of one channel on one queue. It gets one message for each request. */
+/** The subscription that serves basic.get for one channel and queue. It receives one message per request. */
 final class GetSession extends DeliverySession {
     private final QueueHandle queue;
     private final boolean isNoAck;
@@ -38,7 +38,7 @@ final class GetSession extends DeliverySession {
         return isNoAck;
     }
 
-    /** Always true: each message is the answer to a request. */
+    /** Always true, because each message was explicitly requested. */
     @Override
     public boolean isWritable() {
         return true;
@@ -54,7 +54,7 @@ final class GetSession extends DeliverySession {
         cancelCallback.run();
     }
 
-    /** Removes and returns the message of the last request; null when the queue was empty. */
+    /** Removes and returns the message of the last request, or null if the queue was empty. */
     @Nullable
     GetDelivery take() {
         GetDelivery result = fetched;
@@ -62,6 +62,5 @@ final class GetSession extends DeliverySession {
         return result;
     }
 
-    /** The message of one request. */
     record GetDelivery(long number, Message message, boolean isRedelivered) {}
 }

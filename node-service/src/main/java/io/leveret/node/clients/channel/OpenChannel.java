@@ -10,8 +10,8 @@ import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
 
 /**
- * The publisher, consumers and transactions of one channel, with its permit and its counters. A protocol without channels
- * has one for each connection. Used on the connection's event loop.
+ * Groups the publisher, consumers, transaction, permit and counters of one channel. A protocol without channels has one
+ * per connection. Used on the connection's event loop.
  */
 public final class OpenChannel {
     private final ChannelContext channel;
@@ -24,7 +24,7 @@ public final class OpenChannel {
     private final ChannelTransaction transaction;
     private final ChannelQueues queues;
 
-    /** @param isConnectionClosed whether the connection has ended. Any thread */
+    /** @param isConnectionClosed whether the connection has closed; must be thread-safe */
     public OpenChannel(
             ChannelContext channel,
             ConnectionContext context,
@@ -44,7 +44,7 @@ public final class OpenChannel {
         context.events().onChannelOpened(context, channel.number());
     }
 
-    /** Suspends the channel until the limits have let it in. It fails if they do not. */
+    /** Suspends the channel until its permit is granted, and fails the channel if a limit is reached. */
     public void awaitAdmission(Runnable onAdmitted) {
         channel.await(permit.decision(), refusal -> {
             if (refusal != null) {
@@ -70,7 +70,7 @@ public final class OpenChannel {
         return transaction;
     }
 
-    /** Its queues get back what is unsettled. It is listed until {@link #release}. */
+    /** Stops the channel and requeues its unsettled deliveries. It remains listed until {@link #release} is called. */
     public void close() {
         transaction.discard();
         consumers.close();

@@ -7,22 +7,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the answers of queues into the publisher confirms of one channel. Pure.
+ * Combines the results from queues into the publisher confirms of one channel. Deterministic.
  *
- * <p>Every publish has a number 1, 2, 3 …, in confirm mode or not. It is <em>open</em> while it is routed,
- * <em>waits</em> for one answer of each queue, then is <em>answered</em>. A single refusal makes the confirm a nack.
- * The first publish after {@link #select} has delivery tag 1.
+ * <p>Every publish has a sequence number starting at 1, even outside confirm mode. It is <em>open</em> while being
+ * routed, <em>pending</em> until each queue has responded, and then <em>complete</em>. A single refusal makes the
+ * confirm a nack. The first publish after {@link #select} has delivery tag 1.
  *
- * <p>Confirms are sent at the end of a batch ({@link #flush}). The answered publishes before the first one that waits
- * are confirmed with {@code multiple}, once for each range of acks or nacks. The publishes after it are confirmed one
- * by one, so that a slow queue does not delay the confirms of others.
+ * <p>Confirms are sent at the end of a batch ({@link #flush}). Complete publishes before the first pending one are
+ * confirmed with {@code multiple}, once per run of acks or nacks. Later ones are confirmed individually, so that a slow
+ * queue does not delay the confirms of others.
  *
- * <p>Bound: the connection's {@link PublishWindow}, which stops reading. The ring grows to the number of publishes on
- * their way.
+ * <p>Bound: the connection's {@link PublishWindow}, which stops reading. The ring buffer grows to the number of
+ * publishes in flight.
  */
 final class PublisherConfirms {
     private static final int INITIAL_CAPACITY = 64;
-    /** Marks a publish that is not routed yet: larger than the number of queues that a message can reach. */
+    /** Pending count of a publish that is still being routed. Exceeds any possible number of queues. */
     private static final int OPEN = 1 << 24;
 
     private static final byte REFUSED = 1;
@@ -32,17 +32,17 @@ final class PublisherConfirms {
     private int[] pendingResults = new int[INITIAL_CAPACITY];
     private @Nullable Charge[] charges = new Charge[INITIAL_CAPACITY];
     private byte[] flags = new byte[INITIAL_CAPACITY];
-    /** The lowest number that is not answered, or is answered and not collected yet. */
+    /** The lowest sequence number that is pending, or complete but not yet flushed. */
     private long firstNumber = 1;
 
     private long nextNumber = 1;
     private int pendingCount;
-    /** Lower numbers have moved to the stalled part of the pool. */
+    /** Publishes below this number have been moved to the pool's stalled share. */
     private long nextUnstalled = 1;
 
     private boolean isAbandoned;
     private boolean isSelected;
-    /** The number of the publish before the one with delivery tag 1. */
+    /** The sequence number that precedes delivery tag 1. */
     private long tagBase;
 
     private long[] outOfOrder = new long[INITIAL_CAPACITY];
@@ -52,7 +52,7 @@ final class PublisherConfirms {
         this.window = window;
     }
 
-    /** Enters confirm mode with the next publish. Does nothing when the channel is in confirm mode already. */
+    /** Enters confirm mode, starting with the next publish. Idempotent. */
     void select() {
         if (!isSelected) {
             isSelected = true;
@@ -64,12 +64,11 @@ final class PublisherConfirms {
         return isSelected;
     }
 
-    /** The number that the next publish gets. */
     long nextNumber() {
         return nextNumber;
     }
 
-    /** Starts a publish that was added to the window. @return its number */
+    /** Starts tracking a publish that was added to the window, and returns its sequence number. */
     long open(Charge charge) {
         if (nextNumber - firstNumber == pendingResults.length) {
             grow();
@@ -82,7 +81,7 @@ final class PublisherConfirms {
         return nextNumber++;
     }
 
-    /** The publish was passed to this many queues. Some of them may have answered already. */
+    /** Records how many queues the publish was sent to. Some of them may already have responded. */
     void onRouted(long number, int queueCount) {
         int slot = slot(number);
         pendingResults[slot] += queueCount - OPEN;
@@ -91,7 +90,7 @@ final class PublisherConfirms {
         }
     }
 
-    /** The answer of one queue. */
+    /** Records the result from one queue. */
     void onResult(long number, boolean isConfirmed) {
         if (number < firstNumber || number >= nextNumber || pendingResults[slot(number)] == 0) {
             throw new IllegalStateException("publish " + number + " has all its answers");
@@ -111,10 +110,10 @@ final class PublisherConfirms {
     }
 
     /**
-     * Moves the memory of the waiting publishes out of the way of other publishers. Stops at the first that does not fit, which
-     * the next call retries.
+     * Moves the memory of the pending publishes to the stalled share, so that it does not block other publishers. Stops
+     * at the first that does not fit, which the next call retries.
      *
-     * @return false if none is new
+     * @return whether any progress was made
      */
     boolean moveToStalled() {
         long from = Math.max(firstNumber, nextUnstalled);
@@ -131,7 +130,7 @@ final class PublisherConfirms {
         return Objects.requireNonNull(charges[slot]);
     }
 
-    /** Sends the confirms that are due. @return how many publishes they confirm */
+    /** Sends the confirms that are due, and returns the number of publishes that they cover. */
     int flush(Sink sink) {
         int confirmedCount = flushInOrder(sink);
         for (int i = 0; i < outOfOrderCount; i++) {
@@ -147,14 +146,13 @@ final class PublisherConfirms {
         return confirmedCount;
     }
 
-    /** The number of publishes that wait for an answer. */
+    /** Returns the number of publishes that are waiting for a result. */
     int pendingCount() {
         return pendingCount;
     }
 
     /**
-     * The channel has closed: its publishes no longer count for the connection. {@link #onResult} must still be called
-     * for them.
+     * Removes the publishes from the window when the channel closes. {@link #onResult} must still be called for them.
      */
     void abandon() {
         isAbandoned = true;
@@ -232,7 +230,7 @@ final class PublisherConfirms {
     /** Receives the confirms. */
     @FunctionalInterface
     interface Sink {
-        /** @param isMultiple whether the confirm is for all publishes up to this tag that have had none */
+        /** @param isMultiple whether the confirm covers all unconfirmed publishes up to this tag */
         void confirm(long deliveryTag, boolean isMultiple, boolean isConfirmed);
     }
 }

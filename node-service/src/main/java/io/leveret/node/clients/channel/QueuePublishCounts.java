@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what one channel has published to one queue, with a link for each exchange. Nearly always there is one. Used on
- * the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; further ones are not counted.
+ * Counts one channel's publishes to one queue, as a linked list with a node per exchange. There is nearly always only
+ * one. Used on the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; any others are not counted.
  */
 final class QueuePublishCounts {
     static final int MAX_EXCHANGES = 8;

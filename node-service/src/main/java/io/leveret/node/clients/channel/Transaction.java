@@ -7,35 +7,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishes and settlements that a transaction of one channel holds, each in the order they came. Pure.
+ * Buffers the publishes and settlements of a channel's transaction, each in arrival order. Deterministic.
  *
  * <pre>
  * publish, settle ──► held ──commit──► publishes are taken one by one; then settlements, as ranges of deliveries
- *                       └────rollback──► publishes are forgotten, and deliveries are unsettled again
+ *                       └────rollback──► publishes are discarded, and deliveries are unsettled again
  * </pre>
  *
- * <p>Bound: {@link #MAX_OPERATIONS} publishes and settlements; their bytes are bounded with those of the connection's other
- * transactions ({@code PublishWindow.reserveForTransaction}).
+ * <p>Bound: {@link #MAX_OPERATIONS} publishes and settlements; all transactions of a connection share one byte limit
+ * ({@code PublishWindow.reserveForTransaction}).
  *
- * @param <P> a publish
- * @param <S> where a delivery came from
+ * @param <P> the publish type
+ * @param <S> the source of a delivery
  */
 final class Transaction<P, S> {
-    /** A commit of this size takes seconds. */
+    /** Maximum number of buffered operations. A commit of this size takes seconds. */
     static final int MAX_OPERATIONS = 1 << 17;
 
     private final ArrayDeque<P> publishes = new ArrayDeque<>();
     private final List<PendingSettlement<S>> settlements = new ArrayList<>();
 
-    /** The settlement of one delivery. */
     private record PendingSettlement<S>(long tag, S source, long number, Settlement settlement) {}
 
-    /** Holds a publish. @return false when the transaction is full: the publish is not held then */
+    /** Buffers a publish. Returns false, without buffering it, if the transaction is full. */
     boolean publish(P publish) {
         return hasCapacity() && publishes.add(publish);
     }
 
-    /** Holds a settlement. @return false when the transaction is full: the settlement is not held then */
+    /** Buffers a settlement. Returns false, without buffering it, if the transaction is full. */
     boolean settle(long tag, S source, long number, Settlement settlement) {
         return hasCapacity() && settlements.add(new PendingSettlement<>(tag, source, number, settlement));
     }
@@ -44,23 +43,21 @@ final class Transaction<P, S> {
         return publishes.size() + settlements.size() < MAX_OPERATIONS;
     }
 
-    /** The number of publishes held. */
     int publishCount() {
         return publishes.size();
     }
 
-    /** The number of settlements held. */
     int settlementCount() {
         return settlements.size();
     }
 
-    /** Removes and returns the next publish of a commit; null when there is none. */
+    /** Removes and returns the next publish to commit, or null if there is none. */
     @Nullable
     P pollPublish() {
         return publishes.poll();
     }
 
-    /** Visits all settlements of a commit. They stay held until {@link #clear} or {@link #rollback}. */
+    /** Visits all settlements, merged into ranges. They stay buffered until {@link #clear} or {@link #rollback}. */
     void forEachRange(SettlementRangeVisitor<S> visitor) {
         int from = 0;
         for (int i = 1; i <= settlements.size(); i++) {
@@ -78,13 +75,13 @@ final class Transaction<P, S> {
                 && previous.settlement == next.settlement;
     }
 
-    /** The commit is complete: the next transaction begins empty. */
+    /** Empties the buffers for the next transaction. Called when a commit completes. */
     void clear() {
         publishes.clear();
         settlements.clear();
     }
 
-    /** Forgets everything, and returns the deliveries to be settled again. */
+    /** Discards all buffered operations, and passes the deliveries back so that they can be settled again. */
     void rollback(DeliveryRestorer<S> restorer) {
         for (PendingSettlement<S> settlement : settlements) {
             restorer.restore(settlement.tag, settlement.source, settlement.number);
@@ -92,14 +89,14 @@ final class Transaction<P, S> {
         clear();
     }
 
-    /** Visits settlements in the order they came. */
+    /** Visits ranges of settlements in arrival order. */
     @FunctionalInterface
     interface SettlementRangeVisitor<S> {
-        /** The client has settled deliveries from..to of the source, inclusive, in the same way. */
+        /** Called for an inclusive range of one source's deliveries that the client settled in the same way. */
         void visit(S source, long from, long to, Settlement settlement);
     }
 
-    /** Receives the deliveries that are unsettled again. */
+    /** Receives the deliveries that a rollback makes unsettled again. */
     @FunctionalInterface
     interface DeliveryRestorer<S> {
         void restore(long tag, S source, long number);

@@ -9,19 +9,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unsettled deliveries of one channel: delivery tag → (source, number within the source). Pure.
+ * Tracks the unsettled deliveries of one channel: delivery tag → (source, number within the source). Deterministic.
  *
- * <p>They are in a ring that is indexed by tag. When the ring is full and mostly settled, because the client keeps a
- * few old deliveries, the old ones move to a tree. So the memory depends on the number of unsettled deliveries and not
- * on the distance of their tags. Settling several deliveries visits them once, and reports ranges of numbers for each
- * source.
+ * <p>Deliveries are stored in a ring buffer indexed by tag. If the ring is full but mostly settled, because the client
+ * holds on to a few old deliveries, those move to a tree map. Memory therefore depends on the number of unsettled
+ * deliveries, not on the spread of their tags. A multiple settle visits each delivery once, and reports ranges of
+ * numbers per source.
  *
- * <p>Bound: the prefetch of the channel, or one million when it has none.
+ * <p>Bound: the channel's prefetch, or one million without a prefetch.
  */
 final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     private static final int MIN_CAPACITY = 64;
 
-    /** The subscription that a delivery came from. Has the range that one {@link #settle} is building for it. */
+    /** The subscription that a delivery came from. Holds the range that {@link #settle} is accumulating for it. */
     abstract static class Source {
         private long rangeFrom;
         private long rangeTo;
@@ -37,7 +37,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     private long nextTag = 1;
     private int ringCount;
 
-    /** The tag for a delivery that needs no settling. */
+    /** Allocates a tag for a delivery that does not need to be settled. */
     long skipTag() {
         if (ringCount == 0) {
             firstTag = nextTag + 1;
@@ -47,7 +47,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return nextTag++;
     }
 
-    /** Adds a delivery that the client has to settle. @return its tag */
+    /** Adds a delivery that the client must settle, and returns its tag. */
     long add(S source, long number) {
         if (ringCount == 0) {
             firstTag = nextTag;
@@ -61,12 +61,11 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return nextTag++;
     }
 
-    /** The tag that the next delivery gets. */
     long nextTag() {
         return nextTag;
     }
 
-    /** The lowest unsettled tag of each source that has one. */
+    /** Returns the lowest unsettled tag of each source that has unsettled deliveries. */
     Map<S, Long> oldestBySource() {
         Map<S, Long> oldest = new LinkedHashMap<>();
         stragglers.forEach((tag, straggler) -> oldest.putIfAbsent(straggler.source, tag));
@@ -84,9 +83,9 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     /**
-     * Settles one delivery, or all up to it. Tag 0 with {@code isMultiple} settles all.
+     * Settles one delivery, or all up to and including it. Tag 0 with {@code isMultiple} settles all.
      *
-     * @return how many were settled; -1 when the tag is unknown
+     * @return the number of deliveries settled, or -1 if the tag is unknown
      */
     int settle(long tag, boolean isMultiple, RangeSink<S> sink) {
         if (tag == 0 && isMultiple) {
@@ -107,10 +106,10 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     /**
-     * Removes deliveries as {@link #settle} does, and reports them one by one with their tags, so that {@link #restore}
-     * can add them again.
+     * Removes deliveries like {@link #settle}, but reports each one with its tag so that {@link #restore} can put it
+     * back.
      *
-     * @return how many were removed; -1 when the tag is unknown
+     * @return the number of deliveries removed, or -1 if the tag is unknown
      */
     int take(long tag, boolean isMultiple, RemovalListener<S> listener) {
         if (!(tag == 0 && isMultiple) && !contains(tag)) {
@@ -139,7 +138,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return (S) sources[slot(tag)];
     }
 
-    /** Adds a delivery again that {@link #take} has removed, under the same tag. */
+    /** Puts a delivery that {@link #take} removed back under its original tag. */
     void restore(long tag, S source, long number) {
         if (tag < firstTag) {
             stragglers.put(tag, new Straggler<>(source, number));
@@ -252,7 +251,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     /** Receives ranges of settled deliveries. */
     @FunctionalInterface
     interface RangeSink<S> {
-        /** Deliveries from..to of this source, inclusive. */
+        /** Called for an inclusive range of the source's deliveries. */
         void settle(S source, long from, long to);
     }
 }

@@ -10,22 +10,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides which cluster a new node belongs to. The node asks the others in rounds:
+ * Decides which cluster a new node belongs to. The node queries its peers in rounds:
  *
  * <pre>
- * answers name one cluster ---------> take it
- * answers name several clusters ----> ask again; an operator must decide
- * no answer names a cluster --------> add their candidates to the own ones. Found a cluster if there are enough
- *                                     candidates, all have answered with the same ones, and this node's name is first
+ * responses name one cluster ---------> join it
+ * responses name several clusters ----> retry; an operator must decide
+ * no response names a cluster --------> merge their candidates into the local set. Found a cluster if there are enough
+ *                                       candidates, all reported the same set, and this node's name sorts first
  * </pre>
  *
- * <p>Candidates are never dropped. So of two founders with a common candidate, one would have had the other as a
- * candidate, too, and needed its consent. A founder never consents, so nodes that have heard of each other found one cluster.
+ * <p>Candidates are never removed. If two founders shared a candidate, one of them would therefore have had the other
+ * as a candidate, and would have needed its consent. A founder never consents, so nodes that have discovered each other
+ * found a single cluster.
  *
- * <p>Listed nodes are candidates from the start, unless a majority of them is enough. Then only those that answer are: two
- * majorities have a node in common.
+ * <p>Configured nodes are candidates from the start, unless a majority of them suffices. In that case only those that
+ * respond become candidates, which is safe because any two majorities intersect.
  *
- * <p>Pure. One thread, but any may call {@link #localResponse}.
+ * <p>Deterministic. Not thread-safe, except for {@link #localResponse}.
  */
 public final class ClusterSearch {
     private final NodeName self;
@@ -36,9 +37,9 @@ public final class ClusterSearch {
     private String waitReason = "";
 
     /**
-     * @param configuredNodes the nodes that the settings name, with this one
-     * @param minFounders the number of nodes that a new cluster needs
-     * @param newClusterId the id of the cluster, should this node found it
+     * @param configuredNodes the configured nodes, including this one
+     * @param minFounders the minimum number of nodes for a new cluster
+     * @param newClusterId the cluster id to use if this node becomes the founder
      */
     public ClusterSearch(NodeName self, List<MemberAddress> configuredNodes, int minFounders, String newClusterId) {
         this.self = self;
@@ -52,17 +53,17 @@ public final class ClusterSearch {
         localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
     }
 
-    /** What this node answers to others. It must ask these candidates in its next round. */
+    /** Returns this node's discovery response. The next round must query the candidates that it lists. */
     public DiscoveryResponse localResponse() {
         return localResponse;
     }
 
-    /** Why the last round has found no cluster. */
+    /** Returns the reason why the last round did not find a cluster. */
     public String waitReason() {
         return waitReason;
     }
 
-    /** Whether a cluster may be founded without the addresses that are silent, because they are too few for another. */
+    /** Whether the unresponsive addresses are too few to found another cluster, and may be ignored. */
     public boolean canFormWithout(int unresponsiveCount, List<DiscoveryResponse> responses) {
         Set<NodeName> responders = new TreeSet<>(Set.of(self));
         responses.forEach(response -> responders.add(response.node()));
@@ -73,7 +74,7 @@ public final class ClusterSearch {
         return minFounders >= Majority.of(nodeCount);
     }
 
-    /** Takes the answers of one round. Returns the cluster, after which there must be no further round. */
+    /** Processes the responses of one round. Once it returns a cluster, it must not be called again. */
     public Optional<Roster> processRound(List<DiscoveryResponse> responses) {
         List<DiscoveryResponse> members = responses.stream()
                 .filter(response -> response.clusterId() != null)
@@ -89,7 +90,7 @@ public final class ClusterSearch {
         localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
         Set<NodeName> missing = new TreeSet<>(candidates.keySet());
         missing.remove(self);
-        // The candidates of an answer are among the own ones, so the same number means the same nodes.
+        // Each response's candidates are a subset of the local ones, so equal size implies equal sets.
         responses.stream()
                 .filter(response -> response.members().size() == candidates.size())
                 .forEach(response -> missing.remove(response.node()));

@@ -7,13 +7,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node answers to one that looks for a cluster.
+ * A node's response to a discovery request.
  *
- * @param clusterId null: the node belongs to no cluster yet
+ * @param clusterId null if the node does not belong to a cluster yet
  * @param members the members of its cluster, or else the nodes that it would found one with
  */
 public record DiscoveryResponse(NodeName node, @Nullable String clusterId, List<MemberAddress> members) {
-    /** The cluster of the node; empty when it has none. */
+    /** Returns the node's cluster, or empty if it has none. */
     public Optional<Roster> cluster() {
         return Optional.ofNullable(clusterId).map(id -> new Roster(id, members));
     }

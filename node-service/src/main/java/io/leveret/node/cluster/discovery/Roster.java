@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A cluster and its members, as a node last knew them. The node needs this before it can read the metadata.
+ * A cluster's id and its last known members. A node needs these before it can read the metadata.
  *
- * @param clusterId chosen by chance when the cluster was founded. It keeps apart clusters that have the same secret.
- * @param members sorted by name; of two with one name the later one counts
+ * @param clusterId generated randomly when the cluster is founded, to distinguish clusters that share a secret
+ * @param members sorted by name; if a name occurs twice, the later entry wins
  */
 public record Roster(String clusterId, List<MemberAddress> members) {
-    /** The id of a cluster that had no search: a node with a standby, or data from before there were ids. */
+    /** Id of a cluster formed without discovery: a node with a standby, or data that predates cluster ids. */
     public static final String NO_ID = "";
 
     public Roster {
@@ -23,7 +23,6 @@ public record Roster(String clusterId, List<MemberAddress> members) {
         members = List.copyOf(byName.values());
     }
 
-    /** Whether the node is a member. */
     public boolean contains(NodeName node) {
         return names().contains(node);
     }
@@ -33,8 +32,9 @@ public record Roster(String clusterId, List<MemberAddress> members) {
     }
 
     /**
-     * Whether this cluster must give way: it has only members of the other one, and not the node that has called. That cannot
-     * hold both ways. Nor can a member that is started on an old data folder make its cluster give way.
+     * Whether this cluster must yield to the other: all its members also belong to the other cluster, and the caller
+     * belongs only to the other. The relation is asymmetric, and a member started on an old data directory cannot make
+     * its own cluster yield.
      */
     public boolean mustYieldTo(Roster other, NodeName caller) {
         return !clusterId.equals(other.clusterId)
@@ -43,14 +43,13 @@ public record Roster(String clusterId, List<MemberAddress> members) {
                 && other.names().containsAll(names());
     }
 
-    /** The roster without a member. */
     public Roster without(NodeName node) {
         return new Roster(
                 clusterId,
                 members.stream().filter(address -> !address.name().equals(node)).toList());
     }
 
-    /** The roster with a further member, or with the present address of one. */
+    /** Returns a copy with the member added, or with its address updated. */
     public Roster with(MemberAddress member) {
         return new Roster(
                 clusterId, Stream.concat(members.stream(), Stream.of(member)).toList());

@@ -1,4 +1,4 @@
-/** Which cluster a node belongs to, and how a new node finds one: see docs/operating/clustering.md. */
+/** Determines which cluster a node belongs to, and finds one for a new node. See docs/operating/clustering.md. */
 @NullMarked
 package io.leveret.node.cluster.discovery;
 

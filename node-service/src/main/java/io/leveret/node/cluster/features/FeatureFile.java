@@ -11,27 +11,27 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The feature flags that a data folder has seen switched on. A start reads them first, because it would take records
- * of a later release for damage, and repair them. The format is a name a line, and never changes.
+ * Persists the feature flags that have been enabled for a data directory. They are read first at startup, because
+ * records from a later release would otherwise be mistaken for corruption and repaired. The format is one name per
+ * line, and never changes.
  */
 public final class FeatureFile {
     private final Path dataDirectory;
     private final AtomicFile file;
 
-    /** @param dataDirectory the data folder of a node */
     public FeatureFile(Path dataDirectory) {
         this.dataDirectory = dataDirectory;
         this.file = new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("features"));
     }
 
-    /** The flags; none for a new folder. */
+    /** Returns the stored flags, or an empty list for a new directory. */
     public List<String> read() throws IOException {
         return file.read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8).lines().toList())
                 .orElse(List.of());
     }
 
-    /** @throws IOException when this release must not touch the folder */
+    /** @throws IOException if the directory uses a flag that this release does not support */
     public void checkSupported() throws IOException {
         List<String> unknown = Feature.unknownFlags(read());
         if (!unknown.isEmpty()) {
@@ -39,7 +39,7 @@ public final class FeatureFile {
         }
     }
 
-    /** Adds flags. None is removed, because a node that replays its log sees earlier images. */
+    /** Adds flags. Flags are never removed, because a node that replays its log passes through older images. */
     void add(List<String> flags) throws IOException {
         Set<String> merged = new TreeSet<>(read());
         if (merged.addAll(flags)) {

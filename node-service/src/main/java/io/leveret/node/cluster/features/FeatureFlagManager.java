@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the part of one node in {@link FeatureFlags}, and keeps its {@link FeatureFile}. It stops the node at a flag of a
- * later release, before the next entry of the log is applied. Has its own thread. Bound: one round of proposals at a time.
+ * Runs this node's side of the {@link FeatureFlags} protocol, and maintains its {@link FeatureFile}. If a flag from a
+ * later release is enabled, it stops the node before the next log entry is applied. Runs on its own thread. Bound: one
+ * round of proposals at a time.
  */
 public final class FeatureFlagManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureFlagManager.class);
@@ -36,7 +37,7 @@ public final class FeatureFlagManager implements AutoCloseable {
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(true);
     private List<String> persistedFlags = List.of();
 
-    /** @param store has not started yet */
+    /** @param store must not have been started yet */
     public FeatureFlagManager(
             MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faultHandler) {
         this.store = store;
@@ -59,7 +60,7 @@ public final class FeatureFlagManager implements AutoCloseable {
         store.addListener(listener);
     }
 
-    /** Completes when the cluster knows the features and the zone of this process, which is soon after its NodeUp. */
+    /** Completes when this process's features and zone are in the metadata, which is shortly after its NodeUp. */
     public CompletionStage<?> whenAnnounced() {
         return announced;
     }
@@ -95,7 +96,7 @@ public final class FeatureFlagManager implements AutoCloseable {
         }
     }
 
-    /** Ends the thread, and stores what has changed last. */
+    /** Stops the thread, and persists the latest flags. */
     @Override
     public void close() {
         worker.close();

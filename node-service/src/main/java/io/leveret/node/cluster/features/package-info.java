@@ -1,4 +1,4 @@
-/** Announces the feature flags of this node, and records in its data folder those that are enabled. */
+/** Announces this node's feature flags, and records the enabled ones in its data directory. */
 @NullMarked
 package io.leveret.node.cluster.features;
 

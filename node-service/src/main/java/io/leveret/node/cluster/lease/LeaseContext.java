@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The metadata and the links of a node, as far as the lease protocol needs them. Thread-safe. */
+/** The lease protocol's view of a node's metadata and links. Thread-safe. */
 interface LeaseContext {
-    /** What is known about the process of another node. */
+    /** The known state of another node's process. */
     enum PeerState {
         LIVE,
         /** Recorded as down. It may still be running behind a partition. */
         DOWN,
-        /** Its host refuses connections to it. */
+        /** The process has exited: its host refuses connections to its port. */
         EXITED
     }
 
@@ -28,10 +28,10 @@ interface LeaseContext {
     /** The other nodes that accept clients. */
     Map<NodeName, PeerState> brokers();
 
-    /** Whether all members grant leases. */
+    /** Whether all members support granting leases. */
     boolean isLeaseEnabled();
 
-    /** Whether they did so before this process started. A broker that has not learned it since has paused by now. */
+    /** Whether leases were enabled before this process started. Any broker unaware of that has paused by now. */
     boolean wasLeaseEnabledAtStart();
 
     /** Whether this process has caught up with a majority. Until then it may lack entries that it applied before a restart. */
@@ -40,7 +40,7 @@ interface LeaseContext {
     /** The last log entry that changed this node's definitions. It is updated before the change becomes visible. */
     LogPosition definitionsVersion();
 
-    /** Completes when this node has applied the entry, and fails if it cannot reach a majority. */
+    /** Completes when this node has applied the entry. Fails if a majority is unreachable. */
     CompletionStage<?> whenApplied(LogPosition position);
 
     /** Sends a request over the link. The stage never fails, and completes on the protocol's executor. */

@@ -24,7 +24,7 @@ final class LeaseGrantor {
     static final byte RENEW = 0;
     static final byte RELEASE = 1;
 
-    /** How long a lease is valid, and so the longest time for which a silent node delays declarations. */
+    /** Lease duration, and therefore the longest time that an unresponsive node can delay declarations. */
     static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** How long a grant is honoured. The margin covers a holder whose clock runs slower than this node's. */
@@ -51,10 +51,10 @@ final class LeaseGrantor {
     }
 
     /**
-     * The response to a barrier: the change is applied, and these grants may predate it.
+     * The response to a barrier request. Confirms that the change is applied, and lists the grants that may predate it.
      *
-     * @param inheritedNanos how long the unrecorded grants of this node's previous process may last
-     * @param remainingNanos for each node that has ever requested a lease, how long its last grant lasts
+     * @param inheritedNanos how much longer unrecorded grants from this node's previous process may be valid
+     * @param remainingNanos the remaining time of the last grant, for each node that has ever requested a lease
      */
     record Ack(int votersHash, long inheritedNanos, Map<NodeName, Long> remainingNanos) {
         static Ack decode(ByteBuffer bytes) {
@@ -87,7 +87,7 @@ final class LeaseGrantor {
         this.inheritedExpiry = clock.nanoTime() + GRANT_NANOS;
     }
 
-    /** Identifies a Raft configuration. Quorums intersect only if all their members count the same voters. */
+    /** Hashes a Raft configuration. Quorums intersect only if they are based on the same voters. */
     static int hashVoters(Set<NodeName> voters) {
         return voters.stream().map(NodeName::value).sorted().toList().hashCode();
     }

@@ -41,9 +41,8 @@ public final class LeaseService implements MetadataPropagation {
     private volatile boolean wasEnabledAtStart;
 
     /**
-     * The components that the service is built on.
-     *
-     * @param durability completes when a standby that takes over this node's data directory is certain to find its changes
+     * @param durability completes when this node's changes are guaranteed to be visible to a standby that takes over
+     *     its data directory
      */
     public record Dependencies(
             RatisMetadataStore store,
@@ -58,7 +57,8 @@ public final class LeaseService implements MetadataPropagation {
      * Registers with the transport, which must not have started.
      *
      * @param maxWait how long a publish waits for the lease
-     * @param tickTime how long a silent node stays recorded as live, which a barrier must outlast for a node without leases
+     * @param tickTime how long an unresponsive node stays recorded as live. A barrier must wait that long for a node
+     *     without leases.
      */
     public LeaseService(Dependencies dependencies, Duration maxWait, Duration tickTime) {
         store = dependencies.store();
@@ -89,7 +89,7 @@ public final class LeaseService implements MetadataPropagation {
                 (peer, request) -> grantor.onBarrierRequest(request));
     }
 
-    /** Begins to renew the lease. The store must have caught up with a majority. */
+    /** Starts renewing the lease. The store must have caught up with a majority. */
     public void start() {
         wasEnabledAtStart = isEnabled();
         lease.start();
@@ -99,7 +99,7 @@ public final class LeaseService implements MetadataPropagation {
         return new FeatureFlags(store.cluster()).isEnabled(Feature.ROUTING_LEASE);
     }
 
-    /** Stops routing permanently, and tells the other nodes. */
+    /** Stops routing permanently, and notifies the other nodes. */
     public void release() {
         lease.release();
     }

@@ -23,10 +23,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until no node can route without this node's definitions. Each other broker must have applied them, have exited, or have
- * lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new binding, and be dropped and confirmed.
+ * Waits until no node can route without this node's definitions. Each other broker must have applied them, have exited,
+ * or have lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new binding, and be dropped
+ * and confirmed.
  *
- * <p>One round of requests at a time serves all callers that it covers. Thread-safe. Bound: one entry per caller.
+ * <p>Only one round of requests is in flight at a time, and callers share it. Thread-safe. Bound: one entry per caller.
  */
 final class MetadataBarrier {
     private final LeaseContext context;
@@ -50,7 +51,10 @@ final class MetadataBarrier {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Fails with {@link DefinitionsUnavailableException} if a node may still route with older definitions after the timeout. */
+    /**
+     * Completes when the current definitions have passed the barrier. Fails with
+     * {@link DefinitionsUnavailableException} if, after the timeout, some node may still route with older definitions.
+     */
     CompletionStage<@Nullable Void> whenPropagated() {
         LogPosition version = context.definitionsVersion();
         if (version.equals(propagatedVersion)) {
@@ -69,7 +73,7 @@ final class MetadataBarrier {
         return caller;
     }
 
-    /** Tells the live brokers that an entry is committed, which is faster than Raft's next heartbeat. Waits for nothing. */
+    /** Notifies the live brokers that an entry is committed, ahead of Raft's next heartbeat. Does not wait. */
     void announce(LogPosition entry) {
         context.brokers().forEach((node, state) -> {
             if (state == PeerState.LIVE) {
@@ -159,7 +163,10 @@ final class MetadataBarrier {
             return unfenced;
         }
 
-        /** Every lease has a grantor in the majority that acknowledged, and that grantor's later grants include the change. */
+        /**
+         * Whether the node's lease has expired for certain. Every lease has a grantor in the acknowledging majority,
+         * and that grantor's later grants include the change.
+         */
         private boolean hasLostLease(NodeName node, PeerState state) {
             Set<NodeName> voters = context.voters();
             Map<NodeName, TimedAck> quorum = usableAcks(voters);
@@ -176,7 +183,7 @@ final class MetadataBarrier {
                     return false;
                 }
             }
-            // Right after an upgrade, a node that has never requested a lease may not know that it needs one.
+            // Right after an upgrade, a node that has never requested a lease may be unaware that it needs one.
             return usesLeases || state == PeerState.DOWN;
         }
 

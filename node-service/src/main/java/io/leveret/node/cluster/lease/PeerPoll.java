@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends one request to several nodes, and retries until their responses suffice or the time is up. Owned by one executor. Bound:
- * one request in flight per node.
+ * Sends one request to several nodes, and retries until enough of them have responded or the timeout expires. Owned by
+ * one executor. Bound: one request in flight per node.
  */
 abstract class PeerPoll {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -28,7 +28,7 @@ abstract class PeerPoll {
         this.executor = executor;
     }
 
-    /** The nodes from which a usable response is still missing. */
+    /** Returns the nodes that have not sent a usable response yet. */
     abstract Collection<NodeName> pendingNodes();
 
     /** Sends the request. The stage never fails, and completes on the executor. */
@@ -39,7 +39,7 @@ abstract class PeerPoll {
     /** Checked after each response and before each retry. */
     abstract boolean isSatisfied();
 
-    /** Completes on the executor: with true once the responses suffice, or with false after the timeout. */
+    /** Starts polling. Completes on the executor, with true once the responses suffice or false on timeout. */
     final CompletionStage<Boolean> start(long timeoutNanos) {
         Cancellable timeout = executor.schedule(() -> result.complete(false), timeoutNanos);
         CompletionStage<Boolean> finished = result.thenApply(isSatisfied -> {

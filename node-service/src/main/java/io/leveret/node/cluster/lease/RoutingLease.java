@@ -24,13 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's permission to route. While the lease is valid, its definitions include every change that any node has acknowledged.
+ * This node's permission to route. While the lease is valid, its definitions include every change that any node has
+ * acknowledged.
  *
- * <p>A renewal asks the voters for their definitions version. Once half of them have responded, which intersects every majority,
- * and this node has applied those versions, the lease is valid for {@link LeaseGrantor#LEASE_NANOS} from the moment of the request. Renewals
- * bypass the Raft leader, so an election does not interrupt them.
+ * <p>A renewal requests the definitions version from the voters. Half of the voters intersect every majority, so once
+ * that many have responded and this node has applied those versions, the lease is valid for
+ * {@link LeaseGrantor#LEASE_NANOS} from the moment of the request. Renewals bypass the Raft leader, so an election does
+ * not interrupt them.
  *
- * <p>The public methods are thread-safe; all else is owned by one executor. Bound: one renewal, and one waiter per caller.
+ * <p>The public methods are thread-safe; everything else is owned by one executor. Bound: one renewal, and one waiter
+ * per caller.
  */
 final class RoutingLease {
     private static final Logger LOG = LoggerFactory.getLogger(RoutingLease.class);
@@ -60,12 +63,12 @@ final class RoutingLease {
         this.expiryNanos = clock.nanoTime();
     }
 
-    /** Begins to renew. The node must have caught up with a majority. */
+    /** Starts renewing the lease. The node must have caught up with a majority. */
     public void start() {
         executor.execute(this::renew);
     }
 
-    /** Read the definitions after this call, not before it. */
+    /** Whether the lease is valid. Callers must read the definitions after this check, not before. */
     public boolean isValid() {
         return isExempt || expiryNanos - clock.nanoTime() > 0;
     }
@@ -83,7 +86,7 @@ final class RoutingLease {
         return waiter;
     }
 
-    /** Gives up the lease permanently, so that no barrier waits for its expiry after this node has stopped. */
+    /** Releases the lease permanently, so that barriers need not wait for it to expire after this node stops. */
     public void release() {
         executor.execute(() -> {
             isReleased = true;
@@ -121,7 +124,10 @@ final class RoutingLease {
         });
     }
 
-    /** No further renewal starts meanwhile, so a node that cannot apply the log stops collecting grants that delay barriers. */
+    /**
+     * Extends the lease once the granted versions are applied. No renewal starts in the meantime, so a node that cannot
+     * apply the log stops collecting grants, which would delay barriers.
+     */
     private void applyGrants(Collection<Grant> grants, long requestedAt) {
         CompletableFuture.allOf(grants.stream()
                         .map(grant -> context.whenApplied(grant.version()).toCompletableFuture())
@@ -167,7 +173,7 @@ final class RoutingLease {
         return taken;
     }
 
-    /** Collects grants from half of the voters. A voter counts itself. */
+    /** Collects grants from half of the voters. If this node is a voter, it counts as one of them. */
     private final class Renewal extends PeerPoll {
         final Map<NodeName, Grant> grants = new HashMap<>();
 

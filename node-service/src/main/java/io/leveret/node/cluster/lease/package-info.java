@@ -1,6 +1,6 @@
 /**
- * Keeps a node from routing with stale definitions: the routing lease, and the barrier that a change of definitions passes
- * before it is acknowledged. See docs/internals/replication.md, "Routing lease".
+ * Prevents a node from routing with stale definitions, by means of the routing lease and a barrier that each definition
+ * change passes before it is acknowledged. See docs/internals/replication.md, "Routing lease".
  */
 @NullMarked
 package io.leveret.node.cluster.lease;

@@ -22,20 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Membership by Hazelcast. Hazelcast only maintains the list of members: it stores no data, runs no code and accepts no
- * clients. After a network split a member returns with another Hazelcast id. So each event triggers a comparison of the
- * whole list with the previous one, and a process is identified by its data directory and boot.
+ * {@link Membership} backed by Hazelcast, which only maintains the member list: it stores no data, runs no code and
+ * accepts no clients. A member returns from a network split with a new Hazelcast id, so a process is identified by its
+ * data directory and boot instead, and each event triggers a diff of the whole list.
  *
- * <p>Hazelcast shuts itself down when the others refuse it, as they do while they merge after a split. It is then started
- * again, and the list is empty meanwhile. Events arrive on a thread of Hazelcast.
+ * <p>Hazelcast shuts itself down when the other members reject it, as they do while merging after a split. It is then
+ * restarted, and the list is empty in the meantime. Events arrive on a Hazelcast thread.
  */
 public final class HazelcastMembership implements Membership, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
     private static final long RESTART_DELAY_SECONDS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
     /**
-     * A start cannot be aborted, and may take longer than its broker waits when it closes. The next broker of the process then
-     * waits for the port.
+     * One lock per address. Hazelcast's startup cannot be aborted and may outlast the broker's close timeout, in which
+     * case the next broker in this process has to wait for the port.
      */
     private static final Map<String, Semaphore> ADDRESS_LOCKS = new ConcurrentHashMap<>();
 
@@ -52,9 +52,9 @@ public final class HazelcastMembership implements Membership, Closeable {
     }
 
     /**
-     * Binds the address and looks for other members, in the background.
+     * Binds the address and starts discovering other members in the background.
      *
-     * @param faultHandler notified when the address cannot be bound
+     * @param faultHandler notified if the address cannot be bound
      */
     public void start(FaultHandler faultHandler) {
         try (BlockingThread thread = new BlockingThread(
@@ -86,7 +86,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         }
     }
 
-    /** A wait that {@link #close} ends. */
+    /** Returns a new future to block on, which {@link #close} completes. */
     private CompletableFuture<Boolean> newWait() {
         CompletableFuture<Boolean> next = new CompletableFuture<>();
         currentWait = next;
@@ -96,7 +96,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         return next;
     }
 
-    /** Blocks while Hazelcast runs, and returns why it has ended. */
+    /** Runs Hazelcast until it stops, and returns the reason. */
     private String runHazelcast() {
         HazelcastInstance hazelcast;
         try {
@@ -114,7 +114,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         } catch (IllegalStateException e) {
             LOG.debug("Hazelcast ended just after its start", e);
         } finally {
-            // As after a kill, because there is nothing to hand over.
+            // Skip the graceful shutdown, because there is no data to hand over.
             hazelcast.getLifecycleService().terminate();
             memberList.clear();
         }
@@ -134,7 +134,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         shutdown.join();
     }
 
-    /** The events of Hazelcast. The kind of change does not matter. */
+    /** Refreshes the member list on every Hazelcast membership event, regardless of its type. */
     private final class RefreshingListener implements com.hazelcast.cluster.MembershipListener {
         private final Cluster cluster;
 
@@ -160,8 +160,8 @@ public final class HazelcastMembership implements Membership, Closeable {
             TreeMap<NodeName, Member> byNode = new TreeMap<>();
             for (com.hazelcast.cluster.Member each : cluster.getMembers()) {
                 Member member = MemberAttributes.read(each.getAttributes());
-                // Two processes of one node can be listed while the failure of the earlier one is not yet detected. The
-                // later one counts.
+                // Two processes of one node may be listed until the older one's failure is detected. The newer one
+                // wins.
                 if (member != null) {
                     byNode.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
                 }
@@ -180,7 +180,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         memberList.addListener(listener);
     }
 
-    /** After {@link #start}. Waits for some seconds at most, because a start of Hazelcast may wait for other nodes. */
+    /** Call after {@link #start}. The wait is bounded, because Hazelcast's startup may block on other nodes. */
     @Override
     public void close() {
         isClosed = true;

@@ -8,21 +8,21 @@ import com.hazelcast.config.TcpIpConfig;
 import com.hazelcast.spi.properties.ClusterProperty;
 import com.hazelcast.spi.properties.HazelcastProperty;
 
-/** The settings of Hazelcast. Everything except membership is disabled. */
+/** Builds the Hazelcast configuration. Everything except membership is disabled. */
 final class HazelcastTuning {
-    /** A connection counts as lost after this number of failed attempts, with this interval. */
+    /** A connection is considered lost after this many failed attempts, at the interval below. */
     private static final int MAX_CONNECTION_FAILURES = 3;
 
     private static final int CONNECTION_MONITOR_INTERVAL_MILLIS = 100;
     private static final int CONNECT_TIMEOUT_SECONDS = 2;
     private static final int MERGE_DELAY_SECONDS = 5;
-    /** No data is partitioned, and a low number of partitions causes fewer messages. */
+    /** No data is stored, and fewer partitions mean fewer messages. */
     private static final int PARTITIONS = 3;
 
     private static final String NONEXISTENT_CLASS = "io.leveret.none";
     /**
-     * Members answer each other with serialised exceptions, so these classes must be allowed. One of them means "ask
-     * again later". A member that cannot read it waits for seconds before it takes over from a failed one.
+     * Members respond to each other with serialised exceptions, so these classes must be allowed. One of them signals a
+     * retry, and a member that cannot deserialise it waits several seconds before taking over from a failed member.
      */
     private static final String[] ALLOWED_RESPONSE_CLASSES = {
         "com.hazelcast.spi.exception.RetryableException",
@@ -51,7 +51,7 @@ final class HazelcastTuning {
         config.setInstanceName(
                 "leveret " + settings.self().node() + " " + settings.self().boot() + " " + settings.port());
         config.setProperty(ClusterProperty.LOGGING_TYPE.getName(), "slf4j");
-        // Each line would begin with the cluster name, which is the only password that Hazelcast has.
+        // Otherwise each log line would start with the cluster name, which is Hazelcast's only password.
         set(config, ClusterProperty.LOGGING_ENABLE_DETAILS, false);
         configureNetwork(config, settings);
         configureFailureDetection(config, settings);
@@ -61,7 +61,7 @@ final class HazelcastTuning {
     }
 
     private static void configureNetwork(Config config, MembershipSettings settings) {
-        // This endpoint accepts only members. Clients are refused, so nobody can send code through one.
+        // This endpoint accepts only members. Clients are refused, so they cannot be used to submit code.
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
         network.setEnabled(true);
         ServerSocketEndpointConfig endpoint = new ServerSocketEndpointConfig();
@@ -74,9 +74,9 @@ final class HazelcastTuning {
         join.setConnectionTimeoutSeconds(CONNECT_TIMEOUT_SECONDS);
         settings.seeds().forEach(join::addMember);
         set(config, ClusterProperty.SOCKET_BIND_ANY, false);
-        // The member binds this address and announces it. With a list of interfaces it would announce the name of a
-        // seed. The others would resolve that name again, and would call a node that returned with another address at
-        // its old one.
+        // Bind and advertise this exact address. With an interface list, the member would advertise a seed's host name.
+        // Peers would resolve that name again, and would connect to the old address of a node that returned with a new
+        // one.
         config.setProperty("hazelcast.local.localAddress", settings.address());
     }
 
@@ -103,7 +103,7 @@ final class HazelcastTuning {
         set(config, ClusterProperty.PARTITION_OPERATION_THREAD_COUNT, 2);
         set(config, ClusterProperty.GENERIC_OPERATION_THREAD_COUNT, 2);
         set(config, ClusterProperty.IO_THREAD_COUNT, 1);
-        // There are no CRDTs, and the search for them every second would be a third of Hazelcast's idle CPU.
+        // There are no CRDTs, and scanning for them every second would cost a third of Hazelcast's idle CPU.
         config.getCRDTReplicationConfig().setReplicationPeriodMillis(Integer.MAX_VALUE);
         config.getJetConfig().setEnabled(false);
         config.getMetricsConfig().setEnabled(false);
@@ -112,7 +112,7 @@ final class HazelcastTuning {
                 .setConsoleEnabled(false)
                 .setDataAccessEnabled(false);
         config.getSerializationConfig().setJavaSerializationFilterConfig(allowList(ALLOWED_RESPONSE_CLASSES));
-        // An allow list with a class that does not exist allows no class.
+        // An allow list that contains only a nonexistent class rejects everything.
         config.getSqlConfig().setJavaReflectionFilterConfig(allowList(NONEXISTENT_CLASS));
     }
 

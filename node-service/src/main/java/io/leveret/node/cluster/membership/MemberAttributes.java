@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a member to the text attributes of Hazelcast and back. */
+/** Converts a {@link Member} to and from Hazelcast's string attributes. */
 final class MemberAttributes {
     private static final String NODE = "node";
     private static final String STORE = "store";
@@ -27,7 +27,7 @@ final class MemberAttributes {
         member.addresses().forEach((purpose, address) -> attributes.setAttribute(ADDRESS_PREFIX + purpose, address));
     }
 
-    /** Null when the attributes do not belong to a node of Leveret. */
+    /** Returns null if the attributes do not describe a Leveret node. */
     static @Nullable Member read(Map<String, String> attributes) {
         try {
             Map<String, String> addresses = new TreeMap<>();

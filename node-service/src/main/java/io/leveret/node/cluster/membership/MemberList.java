@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current members, and the listeners that hear of differences. Any thread. */
+/** Holds the current members, and notifies listeners of changes. Thread-safe. */
 final class MemberList {
     private static final Logger LOG = LoggerFactory.getLogger(MemberList.class);
 
@@ -21,7 +21,7 @@ final class MemberList {
     private final AtomicReference<SortedMap<NodeName, Member>> members =
             new AtomicReference<>(Collections.emptySortedMap());
 
-    /** @param tickSeconds net_ticktime of this node, which should be the same on all nodes */
+    /** @param tickSeconds this node's net_ticktime, which should be the same on all nodes */
     MemberList(int tickSeconds) {
         this.tickSeconds = tickSeconds;
     }
@@ -34,15 +34,12 @@ final class MemberList {
         listeners.add(listener);
     }
 
-    /** Nothing is known any more. That says nothing about the members, so it is not reported. */
+    /** Empties the list without notifying listeners, because the members' state is merely unknown. */
     synchronized void clear() {
         members.set(Collections.emptySortedMap());
     }
 
-    /**
-     * Reads the list and reports the differences. Calls run one after the other, so that an older list never replaces a
-     * newer one.
-     */
+    /** Refreshes the list and reports the changes. Synchronised so that an older list never replaces a newer one. */
     synchronized void refresh(Supplier<SortedMap<NodeName, Member>> memberSupplier) {
         SortedMap<NodeName, Member> current = memberSupplier.get();
         SortedMap<NodeName, Member> previous = Objects.requireNonNull(members.getAndSet(current));

@@ -3,11 +3,11 @@ package io.leveret.node.cluster.membership;
 import io.leveret.model.NodeName;
 import java.util.SortedMap;
 
-/** Tells which processes seem to be alive. These are hints only; decisions are made in the metadata. Any thread. */
+/** Reports which processes appear to be alive. Only a hint: the metadata is authoritative. Thread-safe. */
 public interface Membership {
-    /** All processes that are seen now, including this one. */
+    /** Returns all currently visible processes, including this one. */
     SortedMap<NodeName, Member> members();
 
-    /** Adds a listener that hears of every difference from now on. */
+    /** Adds a listener for all future membership changes. */
     void addListener(MembershipListener listener);
 }

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.membership;
 
-/** Hears which processes come and go, in order, on one thread. It must not block. */
+/** Listener for processes that join and leave. Called in order on a single thread, and must not block. */
 public interface MembershipListener {
-    /** A process is seen. If a process of the same node was seen before, this is another one. */
+    /** Called when a process becomes visible. If the same node was seen before, this is a different process. */
     void onMemberAdded(Member member);
 
-    /** A process is no longer seen, because its connections closed or it was silent for net_ticktime. */
+    /** Called when a process disappears, because its connections closed or it was silent for net_ticktime. */
     void onMemberRemoved(Member member);
 }

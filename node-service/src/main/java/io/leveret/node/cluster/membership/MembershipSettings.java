@@ -3,10 +3,10 @@ package io.leveret.node.cluster.membership;
 import java.util.List;
 
 /**
- * The settings of a membership.
+ * Settings for Hazelcast membership.
  *
- * @param address the address of the cluster interface, not a name; no other address is bound
- * @param seeds the addresses of all members as host:port; this one may be included
+ * @param address the IP address (not a host name) of the cluster interface; no other address is bound
+ * @param seeds the addresses of all members as host:port; may include this node
  * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
  */
 public record MembershipSettings(Member self, String address, int port, List<String> seeds, String clusterName) {

@@ -1,4 +1,4 @@
-/** Membership by Hazelcast: which nodes are alive. It gives hints only and decides nothing. */
+/** Tracks which nodes are alive, using Hazelcast. It only provides hints, and makes no decisions. */
 @NullMarked
 package io.leveret.node.cluster.membership;
 

@@ -4,20 +4,20 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 
 /**
- * An entry of the metadata log that a node has applied. Raft takes two entries with one term and index for the same. They may
- * differ once a majority has included a disk that was set back, so the checksum counts, too.
+ * Identifies a metadata log entry that a node has applied. Raft assumes that entries with the same term and index are
+ * identical, but they may differ once a majority has included a rolled-back disk, so the checksum is compared too.
  *
- * @param generation of the Raft group
+ * @param generation the generation of the Raft group
  */
 public record AppliedEntry(int generation, long term, long index, int checksum) {
 
-    /** How the metadata of a node compares with entries that another one has applied. The link carries the ordinals. */
+    /** Result of comparing a node's metadata with entries applied by another node. Ordinals are sent over the link. */
     public enum Match {
-        /** The node has not come so far, or is in another generation. */
+        /** The node has not reached the entries yet, or is in a different generation. */
         UNKNOWN,
-        /** It has applied the same, as far as its log still tells. */
+        /** The node applied the same entries, as far as its remaining log shows. */
         SAME,
-        /** It has applied something else in their place. */
+        /** The node applied different entries at those positions. */
         CONTRADICTS
     }
 

@@ -10,9 +10,9 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The definitions of a new cluster: its names, its vhosts, and a user with permissions in each of them. */
+/** The initial definitions of a new cluster: name, id, vhosts, and a user with access to each vhost. */
 public final class BootstrapDefinitions {
-    /** Tools that know several clusters tell them apart by this global parameter, as with RabbitMQ. */
+    /** The global parameter that tools use to distinguish clusters, as with RabbitMQ. */
     public static final String CLUSTER_ID = "internal_cluster_id";
 
     private static final String CLUSTER_ID_PREFIX = "rabbitmq-cluster-id-";
@@ -20,10 +20,10 @@ public final class BootstrapDefinitions {
     private BootstrapDefinitions() {}
 
     /**
-     * The command that every node proposes at its start. Only the first one takes effect.
+     * Returns the command that every node proposes at startup. Only the first one takes effect.
      *
-     * @param clusterId random bytes that no other cluster has
-     * @param user null when a definitions file has the users
+     * @param clusterId random bytes that uniquely identify the cluster
+     * @param user null if the users come from a definitions file
      */
     public static ClusterCommand.Form formCommand(
             String clusterName, byte[] clusterId, List<VhostName> vhosts, @Nullable BootstrapUser user) {

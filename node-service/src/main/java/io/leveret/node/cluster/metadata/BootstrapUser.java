@@ -3,8 +3,8 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.definition.UserDefinition;
 
 /**
- * The user that a new cluster begins with.
+ * The initial user of a new cluster.
  *
- * @param configure pattern of the names that the user may configure, in each of the first vhosts; so for write and read
+ * @param configure the configure permission pattern for each initial vhost; likewise for write and read
  */
 public record BootstrapUser(UserDefinition user, String configure, String write, String read) {}

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Makes commands of changes to definitions, within their limits, and chooses the nodes of new queues. Any thread. */
+/** Proposes definition changes as commands, enforcing limits and choosing the nodes for new queues. Thread-safe. */
 public final class ChangeProposer {
     private final MetadataStore store;
     private final ReplicaSelector replicaSelector;
     private final DefinitionLimits limits;
     private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer;
 
-    /** @param proposer proposes a command for an author */
+    /** @param proposer proposes a command on behalf of an author */
     public ChangeProposer(
             MetadataStore store,
             ReplicaSelector replicaSelector,
@@ -39,7 +39,7 @@ public final class ChangeProposer {
         }
         DefinitionChange unwrapped =
                 change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
-        // A queue needs a command of its own. A late one does no harm after a promotion.
+        // A queue declaration needs its own command, so it is unwrapped. Applying it after a promotion is harmless.
         return limits.admit(
                 unwrapped,
                 store.cluster(),
@@ -52,7 +52,7 @@ public final class ChangeProposer {
         }
         return proposer.apply(declareCommand(declare, store.cluster()), author).thenCompose(outcome -> {
             if (outcome.isRefused() && outcome.requireRefusal().kind() == RefusalKind.UNAVAILABLE) {
-                // All chosen nodes have gone in the meantime. The second choice uses an image that shows this.
+                // All chosen nodes have gone down in the meantime. Choose again from an up-to-date image.
                 return store.clusterUpToDate()
                         .thenCompose(latestImage -> proposer.apply(declareCommand(declare, latestImage), author));
             }

@@ -8,11 +8,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of one command.
+ * The changes that one command made to the image.
  *
- * @param isReload true after a whole image was installed: the lists are empty, and everything may have changed
- * @param nodes nodes whose record has changed
- * @param isDeliberateDeletion a client, an operator or their own rule has asked for the deletion of any queues; they were not lost
+ * @param isReload true if a whole image was installed; the lists are then empty, and anything may have changed
+ * @param nodes the nodes whose record has changed
+ * @param isDeliberateDeletion whether any deleted queues were deleted deliberately (by a client, an operator, expiry or
+ *     auto-delete) rather than lost
  */
 public record ClusterDelta(
         boolean isReload,
@@ -21,22 +22,21 @@ public record ClusterDelta(
         List<PlacementChange> placements,
         List<Promotion> promotions,
         boolean isDeliberateDeletion) {
-    /** Nothing has changed. */
     public static final ClusterDelta NONE =
             new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false);
 
-    /** Everything may have changed. */
+    /** Signals that anything may have changed. */
     public static final ClusterDelta RELOAD =
             new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of(), false);
 
-    /** The placement of a queue before and after; null when the queue did not exist then. */
+    /** A queue's placement before and after the command. Either is null if the queue did not exist at that time. */
     public record PlacementChange(
             QueueName queue,
             long incarnation,
             @Nullable QueuePlacement before,
             @Nullable QueuePlacement after) {}
 
-    /** Whether the command has added a binding, which does nothing else. An import brings many thousands of these. */
+    /** Whether the command only added a binding. An import can produce many thousands of such commands. */
     public boolean isNewBinding() {
         return !definitions().bindingsAdded().isEmpty() && placements().isEmpty() && nodes().isEmpty();
     }

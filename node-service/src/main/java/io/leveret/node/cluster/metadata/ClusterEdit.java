@@ -25,10 +25,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The next image while it is built from an image and one log entry. It also collects the delta. One thread. */
+/** Builds the next image from an image and one log entry, and collects the delta. Not thread-safe. */
 public final class ClusterEdit {
     /**
-     * More than the number of proposals that a client may have unanswered, so no result is dropped that is still
+     * Exceeds the number of proposals that a client may have in flight, so a result is never dropped while still
      * needed.
      */
     static final int MAX_RESULTS_PER_CLIENT = 4096;
@@ -50,7 +50,7 @@ public final class ClusterEdit {
     boolean isFormed;
     long index;
 
-    /** The command comes from a log of format 1, and has the effect that it had there: see {@link V1MetadataRules}. */
+    /** Whether the command comes from a format 1 log, and keeps its original semantics. See {@link V1MetadataRules}. */
     boolean isV1Command;
 
     /** See {@link ClusterDelta#isDeliberateDeletion}. */
@@ -62,7 +62,7 @@ public final class ClusterEdit {
     private final List<Promotion> promotions = new ArrayList<>();
     private final Map<VhostName, PolicyMatcher> matchers = new HashMap<>();
 
-    /** An edit of the empty image. */
+    /** Starts from the empty image. */
     ClusterEdit() {}
 
     public ClusterEdit(ClusterImage base, long entryIndex) {
@@ -96,21 +96,17 @@ public final class ClusterEdit {
                 isDeliberateDeletion);
     }
 
-    /**
-     * Returns a number above the given one. It is also above all numbers given out by metadata that a forced start
-     * lost.
-     */
+    /** Returns a number above the given one, and above any number issued by metadata that a forced boot has lost. */
     long nextAbove(long number) {
         return Math.max(number, ((long) generation << GENERATION_SHIFT)) + 1;
     }
 
-    /** The generation of a replica that begins empty. No other replica of any queue has ever had it. */
+    /** Allocates the generation for a new, empty replica. It is unique across all replicas of all queues. */
     long nextReplicaGeneration() {
         lastReplicaGeneration = nextAbove(lastReplicaGeneration);
         return lastReplicaGeneration;
     }
 
-    /** The incarnation of the queue that this entry creates. */
     long incarnation() {
         return ((long) generation << GENERATION_SHIFT) + index;
     }
@@ -153,7 +149,7 @@ public final class ClusterEdit {
         promotions.add(promotion);
     }
 
-    /** The mirroring policy of a queue, from its ha-* keys; null when it has none. */
+    /** Returns the mirroring policy derived from the queue's ha-* keys, or null if it has none. */
     public @Nullable MirroringPolicy mirroringPolicy(QueueName name) {
         QueueDefinition queue = definitions.queue(name);
         if (queue == null) {
@@ -173,7 +169,7 @@ public final class ClusterEdit {
         return queue != null && queue.isDurable();
     }
 
-    /** Applies a change of definitions, and removes the placements of the queues that it deletes. */
+    /** Applies a definition change, and removes the placements of any queues that it deletes. */
     Outcome applyDefinitionChange(DefinitionChange change) {
         DefinitionChange.AppliedChange applied = change.applyTo(definitions);
         accept(applied);

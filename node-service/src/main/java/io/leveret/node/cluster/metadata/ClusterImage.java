@@ -21,15 +21,14 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Everything that the cluster has agreed on, after one entry of the metadata log. Immutable. The next image depends
- * only on this one and on the next entry, so all nodes that have applied the same entries have the same image. Any
- * thread.
+ * The cluster's agreed state as of one metadata log entry. The next image depends only on this image and the next
+ * entry, so all nodes that have applied the same entries have the same image. Immutable.
  */
 public final class ClusterImage {
     /** The image before the first entry. */
     public static final ClusterImage EMPTY = new ClusterEdit().image();
 
-    /** The image keeps outcomes, so this has nothing of the exception, whose text may differ between nodes. */
+    /** Outcomes are stored in the image, so this omits the exception's message, which may differ between nodes. */
     private static final Outcome INTERNAL_ERROR_OUTCOME = Outcome.refused(
             RefusalKind.PRECONDITION_FAILED,
             "the change cannot be applied because of an internal error, and has no effect: see the log of any node");
@@ -49,7 +48,7 @@ public final class ClusterImage {
     final TreePMap<String, TaskOwner> tasks;
 
     final int lastNodeNumber;
-    /** The generation that was given to a replica last. */
+    /** The most recently allocated replica generation. */
     public final long lastReplicaGeneration;
 
     final int generation;
@@ -73,13 +72,13 @@ public final class ClusterImage {
         this.index = edit.index;
     }
 
-    /** The outcomes of the latest proposals of one client. */
+    /** The outcomes of one client's most recent proposals. */
     public record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
 
     /**
-     * The result of a command.
+     * The result of applying a command.
      *
-     * @param error what its rule has thrown, for the log; the command is refused then
+     * @param error the exception that the command's rule threw, for logging; if present, the command is refused
      */
     public record Applied(
             ClusterImage image,
@@ -95,19 +94,19 @@ public final class ClusterImage {
         return definitions;
     }
 
-    /** All nodes that have ever started and were not forgotten, by name. */
+    /** Returns all nodes that have ever started and are still members, by name. */
     public SortedMap<NodeName, ClusterNode> nodes() {
         return nodes;
     }
 
-    /** The addresses of the members, by name. The address of a node is here before the node is up. */
+    /** Returns the members' addresses, by name. A node's address is recorded before the node is up. */
     public SortedMap<NodeName, MemberAddress> addresses() {
         return addresses;
     }
 
     /**
-     * The mirrored queues that could lose messages if the node left for good: no other live node has them in sync, or
-     * the node may have messages that their leader lacks.
+     * Returns the mirrored queues that could lose messages if the node left permanently: either no other live node has
+     * an in-sync replica, or the node may hold messages that the leader lacks.
      */
     public List<QueueName> queuesDependingOn(NodeName node) {
         return NodeRules.queuesDependingOn(new ClusterEdit(this, index), node);
@@ -126,19 +125,19 @@ public final class ClusterImage {
         return !transientExchanges.isEmpty();
     }
 
-    /** Whether the node is in maintenance. */
+    /** Whether the node is in maintenance mode. */
     public boolean isDraining(NodeName name) {
         ClusterNode node = nodes.get(name);
         return node != null && node.isDraining();
     }
 
-    /** The zone that the node announced last, also if it is down; null for none. */
+    /** Returns the zone that the node last announced, even if it is down, or null if it has none. */
     public @Nullable String zone(NodeName name) {
         InternalState.Release release = definitions.internal().releases().get(name.value());
         return release == null ? null : release.zone();
     }
 
-    /** The nodes of each zone, by name. A node without a zone is in none. */
+    /** Returns the nodes of each zone, by zone name. Nodes without a zone are omitted. */
     public SortedMap<String, List<NodeName>> zones() {
         SortedMap<String, List<NodeName>> zones = new TreeMap<>();
         for (NodeName node : nodes.keySet()) {
@@ -150,7 +149,7 @@ public final class ClusterImage {
         return zones;
     }
 
-    /** How many nodes are no witnesses, whether they run or not. */
+    /** Returns the number of non-witness nodes, whether running or not. */
     public int dataNodeCount() {
         return dataNodeCount(nodes().values());
     }
@@ -164,19 +163,18 @@ public final class ClusterImage {
         return node != null && node.isLive();
     }
 
-    /** The live nodes other than this one, by name. */
+    /** Returns the live nodes other than {@code self}, sorted by name. */
     public List<NodeName> otherLiveNodes(NodeName self) {
         return nodes.keySet().stream()
                 .filter(node -> isLive(node) && !node.equals(self))
                 .toList();
     }
 
-    /** The placements of all queues, by vhost and name. */
+    /** Returns the placements of all queues, sorted by vhost and name. */
     public NavigableMap<QueueName, QueuePlacement> placements() {
         return placements;
     }
 
-    /** The placements of a vhost's queues. */
     public Collection<QueuePlacement> placements(VhostName vhost) {
         // The empty name sorts before all others.
         return placements.tailMap(new QueueName(vhost, "")).values().stream()
@@ -188,47 +186,50 @@ public final class ClusterImage {
         return placements.get(queue);
     }
 
-    /** The placement of an incarnation of a queue; null when it was deleted. */
+    /** Returns the placement of a queue incarnation, or null if it has been deleted. */
     public @Nullable QueuePlacement placement(long incarnation) {
         QueueName name = queuesByIncarnation.get(incarnation);
         return name == null ? null : placements.get(name);
     }
 
-    /** The number of queues that a node leads and holds. */
     public NodeLoad load(NodeName name) {
         return loads.getOrDefault(name, NodeLoad.NONE);
     }
 
-    /** The live processes that run the tasks of the cluster, by task. The same object until one changes. */
+    /** Returns the live owner of each cluster-wide task. The same instance is returned until a task changes. */
     public SortedMap<String, TaskOwner> tasks() {
         return tasks;
     }
 
-    /** The generation of the cluster. Each forced start without a majority raises it. */
+    /** Returns the cluster generation, which each forced boot without a majority increases. */
     public int generation() {
         return generation;
     }
 
-    /** Whether the cluster has its first vhost and user. */
+    /** Whether the cluster's initial vhost and user have been created. */
     public boolean isFormed() {
         return isFormed;
     }
 
-    /** The index of the newest command in this image. It rises with each command, and is at least that of its log entry. */
+    /**
+     * Returns the index of the latest command. It increases with each command, and is at least the index of its log
+     * entry.
+     */
     public long index() {
         return index;
     }
 
-    /** Applies a command that is proposed only once. */
+    /** Applies a command without deduplication. */
     public Applied apply(long entryIndex, ClusterCommand command) {
         return applyRule(entryIndex, command, (edit, outcome) -> {});
     }
 
     /**
-     * Rules are pure, so one that throws does so on every node, and all refuse the command alike. An {@link Error} is
-     * not caught: a lack of memory or stack strikes one node only, which must stop rather than go its own way.
+     * Applies a command's rule. Rules are deterministic, so a rule that throws does so on every node, and all nodes
+     * refuse the command. An {@link Error} is not caught: running out of memory or stack affects only one node, which
+     * must stop rather than diverge.
      */
-    @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node at every start
+    @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node on every restart
     private Applied applyRule(
             long entryIndex, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> outcomeRecorder) {
         ClusterEdit edit = new ClusterEdit(this, entryIndex);
@@ -245,15 +246,13 @@ public final class ClusterImage {
         return new Applied(edit.image(), outcome, edit.delta(), error);
     }
 
-    /**
-     * Applies a command, unless the image already contains this proposal. Then the outcome is that of the first time.
-     */
+    /** Applies a command unless this proposal was already applied, in which case the original outcome is returned. */
     public Applied apply(long entryIndex, ProposalId proposalId, ClusterCommand command) {
         ClusterEdit edit = new ClusterEdit(this, entryIndex);
         ClientResults client = results.get(proposalId.node());
         boolean isSameStore = client != null && client.storeId().equals(proposalId.storeId());
         if (client != null && isSameStore && proposalId.boot() < client.boot()) {
-            // The process that proposed this has ended. Nobody waits for the answer, and the results of its boot are
+            // The proposing process has exited, so nothing is waiting for the outcome, and its results have been
             // dropped.
             Outcome outcome = Outcome.refused(RefusalKind.STALE, "proposed by an earlier boot");
             return new Applied(edit.image(), outcome, ClusterDelta.NONE);

@@ -5,13 +5,13 @@ import io.leveret.model.NodeRole;
 import java.util.UUID;
 
 /**
- * The record of a node in the metadata.
+ * A node's record in the metadata.
  *
- * @param number assigned at the first start of the node and never reused; message ids contain it
- * @param storeId identifies the data directory; another one means an empty disk
- * @param boot grows with each start of the process
- * @param isLive no failure or stop was recorded since the last NodeUp
- * @param isDraining no leader is placed or moved here
+ * @param number assigned when the node first starts, and never reused; part of message ids
+ * @param storeId identifies the data directory; a different id means an empty disk
+ * @param boot increases with each start of the process
+ * @param isLive whether no failure or shutdown has been recorded since the last NodeUp
+ * @param isDraining whether the node is excluded from receiving leaders
  * @param upSince the index of the NodeUp that recorded this boot
  */
 public record ClusterNode(
@@ -31,7 +31,7 @@ public record ClusterNode(
         return new ClusterNode(name, number, storeId, boot, isLive, draining, role, upSince);
     }
 
-    /** Whether a replica of a queue may be placed here. */
+    /** Whether queue replicas may be placed on this node. */
     public boolean canHoldQueues() {
         return isLive && role == NodeRole.BROKER;
     }

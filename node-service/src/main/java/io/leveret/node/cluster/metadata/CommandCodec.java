@@ -45,13 +45,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The bytes of log entries: a version, the proposal's id, a tag, the fields of the command, CRC-32C. A tag is never
- * reused, and the fields of a tag never change. A command with other fields gets a new tag.
+ * Encodes log entries as version, proposal id, tag, command fields and CRC-32C. Tags are never reused, and the fields
+ * of a tag never change: a command with different fields gets a new tag.
  */
 public final class CommandCodec {
     private static final int VERSION = 1;
 
-    /** In place of the version: an entry with several proposals. */
+    /** Written in place of the version to mark an entry with several proposals. */
     private static final int GROUP_MARKER = 2;
 
     private static final Map<Integer, Layout<?>> BY_TAG = new HashMap<>();
@@ -88,9 +88,10 @@ public final class CommandCodec {
     }
 
     /**
-     * Encodes a proposal, and reads it back. An entry that no node can read would stop all of them at every start.
+     * Encodes a proposal and verifies that it can be decoded. An unreadable entry would stop every node on every
+     * restart.
      *
-     * @throws CodecException when the command has a value that cannot be written or read
+     * @throws CodecException if the command contains a value that cannot be encoded or decoded
      */
     @SuppressWarnings("IllegalCatch") // the values come from users
     public static byte[] encodeAndVerify(Proposal proposal) {
@@ -107,7 +108,7 @@ public final class CommandCodec {
         }
     }
 
-    /** One entry for proposals that {@link #encode} has written. */
+    /** Combines proposals encoded by {@link #encode} into one entry. */
     public static byte[] group(List<byte[]> proposals) {
         if (proposals.size() == 1) {
             return proposals.get(0);
@@ -118,7 +119,7 @@ public final class CommandCodec {
         return out.finishWithChecksum();
     }
 
-    /** The proposals of an entry that is not empty. @throws CodecException when it is not of {@link #group} */
+    /** Decodes the proposals of a non-empty entry. @throws CodecException if {@link #group} did not produce it */
     public static List<Proposal> ungroup(byte[] entry) {
         if (entry[0] != GROUP_MARKER) {
             return List.of(decode(entry));
@@ -130,12 +131,12 @@ public final class CommandCodec {
         return proposals;
     }
 
-    /** @throws CodecException when the bytes are not a log entry of this version */
+    /** @throws CodecException if the bytes are not a log entry of this version */
     public static Proposal decode(byte[] bytes) {
         return decode(bytes, CommandCodec::read);
     }
 
-    /** @throws CodecException when the bytes are not a log entry that release 0.1.0 can have written */
+    /** @throws CodecException if the bytes are not a log entry that release 0.1.0 could have written */
     public static Proposal decodeV1(byte[] bytes) {
         return decode(bytes, in -> {
             int tag = in.getByte();

@@ -41,8 +41,8 @@ import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 
 /**
- * The rule of each command, with the reasons for a refusal: see docs/internals/replication.md, "Metadata commands".
- * {@link PlacementEdit} has the effects on one queue.
+ * Validates and applies each command. See docs/internals/replication.md, "Metadata commands". {@link PlacementEdit}
+ * implements the effects on a single queue.
  */
 final class CommandRules {
     private static final int MAX_GENERATION = 0x7fff;
@@ -248,8 +248,8 @@ final class CommandRules {
                 Rebuild.Step::incarnation,
                 (placement, step) -> {
                     Replica replica = placement.replica(step.node());
-                    // An abandoned mirror may hold messages that nobody else has. Until the epoch is open, a mirror may
-                    // still have to lead.
+                    // An abandoned mirror may hold messages that no other replica has. Until the epoch is open, a
+                    // mirror may still have to lead.
                     return placement.epoch() == step.epoch()
                             && placement.leader() != null
                             && replica != null
@@ -306,7 +306,7 @@ final class CommandRules {
                 : edit.applyDefinitionChange(new DefinitionChange.DeleteLost(queues, List.of()));
     }
 
-    /** A leader that was replaced does not know whether the queue has been used since, so its request is stale. */
+    /** Refuses the request of a replaced leader as stale, because the queue may have been used since. */
     private static Outcome expire(ClusterEdit edit, Expire command) {
         List<QueueName> queues = new ArrayList<>();
         for (Expire.Step step : command.steps()) {

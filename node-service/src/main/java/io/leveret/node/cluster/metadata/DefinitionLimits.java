@@ -23,18 +23,21 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses new definitions for which this node has no room: see docs/operating/alarms.md, "Built-in limits". It decides
- * before the proposal, because heaps differ, and a command must have the same effect on every node. It never refuses a
- * deletion, or the declaration of something that exists. Any thread.
+ * Refuses new definitions that exceed this node's capacity. See docs/operating/alarms.md, "Built-in limits". The check
+ * runs before the proposal, because heap sizes differ and a command must have the same effect on every node. Deletions
+ * and redeclarations are never refused. Thread-safe.
  */
 public final class DefinitionLimits implements MetadataListener {
-    /** Policies, operator policies and parameters of a vhost, and global parameters, each. A new queue is matched with every policy. */
+    /**
+     * Maximum number of policies, of operator policies and of parameters per vhost, and of global parameters. Each new
+     * queue is matched against every policy.
+     */
     static final int MAX_SETTINGS = 10_000;
 
-    /** A larger policy or parameter is rare, so all others of its vhost can be summed up for it. */
+    /** Only settings above this size, which are rare, are checked against their vhost's total size. */
     private static final int LARGE_SETTING_THRESHOLD_BYTES = 4 << 10;
 
-    // Rounded up from the table in BENCHMARKS.md, without names and arguments.
+    // Rounded up from the table in BENCHMARKS.md, excluding names and arguments.
     private static final int VHOST_BYTES = 1_000;
     private static final int USER_BYTES = 1_000;
     private static final int PERMISSION_BYTES = 300;
@@ -45,19 +48,19 @@ public final class DefinitionLimits implements MetadataListener {
 
     private final NodeName self;
     private final long heapBytes;
-    /** Exchanges, queues and bindings. */
+    /** Estimated heap usage of exchanges, queues and bindings. */
     private final AtomicLong topologyBytes = new AtomicLong();
 
     private final AtomicLong proposedBytes = new AtomicLong();
     private volatile LongSupplier clientBytes = () -> 0;
 
-    /** It must hear of all changes, from the empty image on. */
+    /** The instance must be notified of every change, starting from the empty image. */
     public DefinitionLimits(NodeName self, long heapBytes) {
         this.self = self;
         this.heapBytes = heapBytes;
     }
 
-    /** Lets definitions take only the heap that clients of this size leave. */
+    /** Restricts definitions to the heap that remains after the given client usage. */
     public void shareHeapWith(LongSupplier clientUsage) {
         clientBytes = clientUsage;
     }
@@ -75,7 +78,7 @@ public final class DefinitionLimits implements MetadataListener {
                 - estimateTopologyBytes(change.exchangesDeleted(), change.queuesDeleted(), change.bindingsRemoved()));
     }
 
-    /** Proposes the change if it keeps to the limits, and refuses it otherwise. */
+    /** Proposes the change if it is within the limits, and refuses it otherwise. */
     public CompletionStage<Outcome> admit(
             DefinitionChange change, ClusterImage image, Supplier<CompletionStage<Outcome>> proposal) {
         long addedBytes = estimateAddedBytes(change);
@@ -91,7 +94,7 @@ public final class DefinitionLimits implements MetadataListener {
         return outcome.whenComplete((result, failure) -> proposedBytes.addAndGet(-addedBytes));
     }
 
-    /** The estimated heap of the definitions on this node. */
+    /** Returns the estimated heap usage of the definitions on this node. */
     public long usedBytes(ClusterImage image) {
         return topologyBytes.get()
                 + (long) REPLICA_BYTES * image.load(self).replicas()
@@ -183,7 +186,7 @@ public final class DefinitionLimits implements MetadataListener {
                 : null;
     }
 
-    /** What the change adds to {@link #usedBytes} at most, if its object is new. */
+    /** Returns an upper bound for what the change adds to {@link #usedBytes}, if it creates a new object. */
     private static long estimateAddedBytes(DefinitionChange change) {
         if (change instanceof DefinitionChange.DeclareQueue declare) {
             return estimateBytes(declare.queue()) + REPLICA_BYTES;

@@ -6,27 +6,27 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 
 /**
- * Keeps the epochs of an active and a passive cluster apart, so that a message has one id in both. A vhost of a pair has an
- * epoch base. Each new epoch takes a command, so none is above the base plus the index of the metadata. The base of the
- * passive vhost lies far above that of the active one. Pure.
+ * Keeps the epoch ranges of an active and a passive cluster disjoint, so that a message has the same id in both. Each
+ * replicated vhost has an epoch base. Every new epoch requires a command, so no epoch exceeds the base plus the
+ * metadata index. The passive vhost's base is far above the active one's. Deterministic.
  */
 public final class EpochRanges {
     private static final long COUNTER_MASK = (1L << ClusterEdit.GENERATION_SHIFT) - 1;
 
-    /** Leaves room for 65,000 changes of role. */
+    /** Distance between the two bases. Allows for 65,000 role changes. */
     private static final long BASE_GAP = 1L << 32;
 
-    /** More than a forced start can lose of the log. */
+    /** Exceeds the number of log entries that a forced boot can lose. */
     private static final long FORCED_BOOT_STEP = 1L << 28;
 
     private EpochRanges() {}
 
-    /** The base of a vhost; for one without a pair, the base that it would begin with. */
+    /** Returns the vhost's epoch base or, if the vhost is not replicated, the base that it would start with. */
     public static long base(ClusterImage image, VhostName vhost) {
         return withGeneration(image.definitions().replication(vhost).epochBase(), image.generation());
     }
 
-    /** The base that a passive vhost needs: its present one if that is high enough. */
+    /** Returns the base that a passive vhost needs, which is its current base if that is high enough. */
     public static long requiredPassiveBase(ClusterImage image, VhostName vhost, long activeBase, long activeIndex) {
         long localBase = base(image, vhost);
         long activeCounter = (activeBase & COUNTER_MASK) + activeIndex;
@@ -41,7 +41,7 @@ public final class EpochRanges {
                 + (base & COUNTER_MASK);
     }
 
-    /** The first epoch of a new queue. In a pair it is above all epochs of an earlier queue of that name. */
+    /** Returns a new queue's first epoch. In a replicated vhost, it exceeds those of earlier incarnations. */
     static long firstEpoch(ClusterEdit edit, VhostName vhost) {
         VhostReplicationState replication =
                 edit.definitions.internal().replications().get(vhost);
@@ -63,7 +63,10 @@ public final class EpochRanges {
         return outcome;
     }
 
-    /** After a forced start. A new generation is not enough, because a base may have a later one from the other cluster. */
+    /**
+     * Skips the epochs that a forced boot may have lost. Raising the generation is not enough, because a base may carry
+     * a later generation from the other cluster.
+     */
     static void skipLostEpochs(ClusterEdit edit) {
         edit.definitions.internal().replications().forEach((vhost, replication) -> {
             long base = withGeneration(replication.epochBase(), edit.generation) + FORCED_BOOT_STEP;

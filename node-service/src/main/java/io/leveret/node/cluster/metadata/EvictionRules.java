@@ -13,8 +13,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * The rules of commands that stop waiting for a node which still counts as live. Each has a part of the effect of {@link
- * ClusterCommand.NodeDown}: that which loses nothing, and which a join undoes.
+ * Rules for the commands that stop waiting for a node that is still recorded as live. Each applies only those effects
+ * of {@link ClusterCommand.NodeDown} that lose no data and that a later join can undo.
  */
 public final class EvictionRules {
 
@@ -30,7 +30,10 @@ public final class EvictionRules {
                 edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
-    /** Whether the command must not be proposed, because the cluster still ignores zones and would leave a queue in one. */
+    /**
+     * Whether the command must not be proposed, because eviction is not zone-aware yet and would leave a queue in a
+     * single zone.
+     */
     public static boolean breaksZoneRedundancy(ClusterImage image, Evict command) {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
@@ -40,7 +43,9 @@ public final class EvictionRules {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
 
-    /** Whether one of these nodes is left after the loss of any zone. A node without a zone shares none. */
+    /**
+     * Whether at least one of the nodes survives the loss of any zone. A node without a zone counts as its own zone.
+     */
     public static boolean spansZones(ClusterImage image, List<NodeName> nodes) {
         if (nodes.size() < 2) {
             return false;
@@ -74,8 +79,8 @@ public final class EvictionRules {
     }
 
     /**
-     * Selects the queues that the command gives a new leader. A queue that confirms with one copy may be left with one copy,
-     * or one zone, as by the failover that this anticipates.
+     * Selects the queues that the command fails over. A queue that needs only one replica to confirm may be left with
+     * one replica or one zone, just as it would be after the regular failover.
      */
     private static Predicate<QueuePlacement> affectedQueues(ClusterEdit edit, TakeOver command, boolean isZoneAware) {
         ClusterImage image = edit.image();
@@ -103,7 +108,7 @@ public final class EvictionRules {
                 : policy.neededInSync(definition.isQuorum(), ClusterImage.dataNodeCount(edit.nodes.values()));
     }
 
-    /** While a queue has a leader, all replicas of its in-sync set are live. */
+    /** Applies the command to each matching queue. While a queue has a leader, all its in-sync replicas are live. */
     private static Outcome applyToMatchingQueues(
             ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> isAffected) {
         ClusterNode recordedNode = edit.nodes.get(node);

@@ -6,44 +6,44 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Something that works only when all members of a cluster know it: see docs/operating/upgrading.md. The names are
- * stored, so a constant is never renamed or removed.
+ * A feature that can be used only when all cluster members support it. See docs/operating/upgrading.md. The names are
+ * persisted, so a constant must never be renamed or removed.
  */
 public enum Feature {
-    /** An older leader does not give the messages of its queue. */
+    /** An older leader cannot export the messages of its queue. */
     QUEUE_BACKUP("Back up the messages of queues"),
 
     /** An older node cannot apply {@link ClusterCommand.RenameNode}. */
     NODE_RENAMING("Give a node another name"),
 
-    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not tell its peers how far it has come. */
+    /** An older node cannot apply {@link ClusterCommand.NodeBack}, and does not report its progress to its peers. */
     DISK_RECOVERY("Detect a data directory that was unmounted or restored, and merge its messages"),
-    /** An older node counts internal queues when it applies a declaration under the limit max-queues. */
+    /** An older node counts internal queues against max-queues when it applies a declaration. */
     INTERNAL_QUEUES("Do not count internal queues against max-queues"),
 
-    /** An older node knows no passive vhost, and cannot read a copied message. */
+    /** An older node does not support passive vhosts, and cannot read a replicated message. */
     PASSIVE_CLUSTERS("Replicate the queues of a vhost to or from another cluster"),
 
-    /** An older node would deliver the stored header BCC. */
+    /** An older node would deliver the stored BCC header. */
     BCC_KEYS("Keep the BCC keys of a message for dead-lettering"),
 
-    /** An older leader cannot read the calls for checksums and consumers, and an older node drops a federation name. */
+    /** An older leader cannot decode checksum and consumer requests, and an older node drops a federation name. */
     STANDBY_VERIFY("Verify a passive cluster, and carry federation links and auto-delete queues over to it"),
 
-    /** An older node drops the history of a replicated vhost. */
+    /** An older node drops the lineage markers of a replicated vhost. */
     REPLICATION_HISTORY("Let each passive cluster mark the history that it copies"),
 
     /** An older node cannot apply {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
     EARLY_FAILOVER("Stop waiting for a lagging mirror or a silent leader before its node is down"),
 
-    /** An older node drops the zones of nodes, and takes a {@link ReplicaMove} for a bridge. */
+    /** An older node drops the zones of nodes, and mistakes a {@link ReplicaMove} for a bridge. */
     REPLICA_PLACEMENT("Spread replicas over zones, and move them in a rebalance"),
-    /** An older node cannot read the grant of an author, or takes the author for an internal user. */
+    /** An older node cannot read an author's grant, or mistakes the author for an internal user. */
     EXTERNAL_AUTHORS("Let users of LDAP, OAuth 2 and HTTP backends create shovels, upstreams and migrations"),
 
     /** An older node ignores zones when it applies {@link ClusterCommand.Evict} and {@link ClusterCommand.TakeOver}. */
     ZONE_AWARE_EVICTION("Keep replicas in two zones in sync when a mirror lags or a leader is silent"),
-    /** An older node closes the link at a request for a lease. */
+    /** An older node closes the link when it receives a lease request. */
     ROUTING_LEASE("Hold publishes on a node whose definitions may be stale"),
     /** An older node deletes a non-durable exchange once every node has restarted, even one at a time. */
     TRANSIENT_EXCHANGES("Keep non-durable exchanges until the whole cluster has been down"),
@@ -51,7 +51,7 @@ public enum Feature {
     /** An older node cannot report whether its clients use a queue. */
     QUEUE_USAGE("Ask all nodes before an expired or auto-delete queue is deleted"),
 
-    /** An older node closes the link at a frame with a shared body. */
+    /** An older node closes the link when it receives a frame with a shared body. */
     SHARED_BODIES("Send a body that is routed to many queues once on each link");
 
     private final String description;
@@ -60,7 +60,7 @@ public enum Feature {
         this.description = description;
     }
 
-    /** The name for operators and in the metadata. */
+    /** Returns the flag name that is shown to operators and stored in the metadata. */
     public String flag() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -69,20 +69,19 @@ public enum Feature {
         return description;
     }
 
-    /** All flags that this release knows. */
     static List<String> flags() {
         return Stream.of(values()).map(Feature::flag).toList();
     }
 
-    /** Those of the flags that come from a later release. */
+    /** Returns those of the given flags that come from a later release. */
     public static List<String> unknownFlags(Collection<String> flags) {
         return flags.stream().filter(each -> !flags().contains(each)).toList();
     }
 
     /**
-     * Tells an operator why this node keeps away from something.
+     * Builds the operator message that explains why this node cannot use a cluster or data directory.
      *
-     * @param subject the cluster or the data that has the flags
+     * @param subject describes the cluster or the data that uses the flags
      */
     public static String unsupportedMessage(String subject, List<String> unknownFlags) {
         return subject + " uses the feature flags " + unknownFlags + " of a later release of Leveret."

@@ -11,28 +11,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The feature flags in an image. Each process announces the features that it knows. A flag is switched on when all
- * members have announced it, and never off. Both are part of the {@link InternalState}.
+ * View of the feature flags in an image. Each process announces the features that it supports. A flag is enabled once
+ * all members have announced it, and is never disabled. Announcements and flags are both stored in the
+ * {@link InternalState}.
  *
- * <p>An announcement counts for one boot, because the next one may run an older release. Pure.
+ * <p>An announcement is valid for one boot only, because the next boot may run an older release. Deterministic.
  */
 public record FeatureFlags(ClusterImage image) {
-    /** The change that switches a flag on. */
+    /** Returns the change that enables a flag. */
     public static DefinitionChange changeToEnable(String flag) {
         return new DefinitionChange.SetFeatureFlag(flag, true);
     }
 
-    /** Whether the feature may be used. */
     public boolean isEnabled(Feature feature) {
         return state().featureFlags().contains(feature.flag());
     }
 
-    /** The flags that are on, sorted; also those that this release does not know. */
+    /** Returns the enabled flags in sorted order, including any that this release does not support. */
     public List<String> enabledFlags() {
         return List.copyOf(state().featureFlags());
     }
 
-    /** The members that keep a flag off. One that is down counts as it ran last. */
+    /** Returns the members that have not announced the feature. For a node that is down, its last boot counts. */
     public List<NodeName> nodesLacking(Feature feature) {
         return Stream.concat(image.nodes().keySet().stream(), image.addresses().keySet().stream())
                 .distinct()
@@ -42,12 +42,12 @@ public record FeatureFlags(ClusterImage image) {
                 .toList();
     }
 
-    /** The version that the node ran last; null when it has not said so. */
+    /** Returns the version that the node last ran, or null if it has not announced one. */
     public @Nullable String version(NodeName node) {
         return announcedRelease(node).map(InternalState.Release::version).orElse(null);
     }
 
-    /** What this process should propose now; nothing unless it is the recorded boot of its node. */
+    /** Returns the changes that this process should propose now, or none if it is not its node's recorded boot. */
     public List<DefinitionChange> changesToPropose(NodeName self, long boot, String version, @Nullable String zone) {
         ClusterNode localNode = image.node(self);
         if (localNode == null || localNode.boot() != boot) {
@@ -71,7 +71,7 @@ public record FeatureFlags(ClusterImage image) {
         return changes;
     }
 
-    /** Whether the node's recorded boot has announced all that it may. */
+    /** Whether the node's recorded boot has announced everything that it currently can. */
     public boolean isAnnounced(NodeName node, @Nullable String zone) {
         return announcedRelease(node)
                 .filter(release -> Objects.equals(release.zone(), zoneIfSupported(zone)))

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of each queue when this node was forced to start, or returned after a forced start of another one. See
+ * The outcome for each queue after this node was force-booted, or rejoined after another node's forced boot. See
  * docs/operating/recovery.md, "The force_boot report". Immutable.
  */
 public record ForceBootReport(List<Line> lines) {
     private static final String FILE_NAME = "force-boot-report";
     private static final int VERSION = 1;
 
-    /** What became of a queue. The file has the ordinals. */
+    /** The outcome for one queue. Ordinals are persisted in the file. */
     public enum QueueOutcome {
         CONTINUED("goes on with all that the metadata knows as confirmed"),
         INCOMPLETE("goes on, and may lack messages that only another node has"),
@@ -37,19 +37,19 @@ public record ForceBootReport(List<Line> lines) {
     }
 
     /**
-     * One queue.
+     * The report entry for one queue.
      *
-     * @param storedMessages the messages that this node had on its disk
-     * @param restoredMessages those of them that it has given to the queue
+     * @param storedMessages the number of messages that this node had on disk
+     * @param restoredMessages how many of those were restored to the queue
      */
     public record Line(
             MajorityReport.ReplicaRef queue, QueueOutcome outcome, long storedMessages, long restoredMessages) {
-        /** No node knows which of its messages were delivered, so each that came back may have been. */
+        /** Returns the number of possible duplicates. Delivery state is lost, so this is every restored message. */
         public long possibleDuplicates() {
             return restoredMessages;
         }
 
-        /** The messages that this node has set aside. */
+        /** Returns the number of messages that this node has set aside. */
         public long setAsideMessages() {
             return outcome == QueueOutcome.ABANDONED ? storedMessages : 0;
         }
@@ -61,12 +61,12 @@ public record ForceBootReport(List<Line> lines) {
         }
     }
 
-    /** Whether some queue is not merged yet. */
+    /** Whether any queue is still waiting to be merged. */
     public boolean hasPendingMerges() {
         return lines.stream().anyMatch(line -> line.outcome() == QueueOutcome.MERGING);
     }
 
-    /** The last report in a metadata folder. It has no lines if there was none. */
+    /** Reads the latest report from a metadata directory. Returns an empty report if there is none. */
     public static ForceBootReport read(Path directory) throws IOException {
         Optional<byte[]> content = new AtomicFile(directory.resolve(FILE_NAME)).read();
         List<Line> lines = new ArrayList<>();
@@ -90,7 +90,7 @@ public record ForceBootReport(List<Line> lines) {
         return new ForceBootReport(List.copyOf(lines));
     }
 
-    /** Replaces the report in a metadata folder. */
+    /** Replaces the report in a metadata directory. */
     public void write(Path directory) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);

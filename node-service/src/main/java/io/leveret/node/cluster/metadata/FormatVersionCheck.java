@@ -3,15 +3,15 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.runtime.UnknownFormatException;
 
-/** Tells an unknown format from damage, for whoever reads stored bytes behind a checksum. */
+/** Distinguishes an unsupported format from corruption when checksummed data fails to decode. */
 public final class FormatVersionCheck {
     private FormatVersionCheck() {}
 
     /**
-     * Call it before anything treats a failure to decode as damage.
+     * Throws if a decoding failure is due to an unknown format. Call this before treating the failure as corruption.
      *
-     * @param location where the bytes are
-     * @throws UnknownFormatException when another release has written them
+     * @param location the location of the data, for the error message
+     * @throws UnknownFormatException if the data was written by another release
      */
     public static void throwIfUnknownFormat(Object location, RuntimeException failure) throws UnknownFormatException {
         String unknownFormat = failure instanceof CodecException codecException ? codecException.unknown() : null;

@@ -5,9 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the fault of one listener from the thread that applies the metadata, and from the other listeners. All nodes
- * hear the same change, so that fault would stop them all. A listener that has failed has missed a change: it gets the
- * whole image at once, and again with each change until it accepts one. One thread.
+ * Isolates a listener's exceptions from the metadata apply thread and from other listeners. Every node applies the same
+ * change, so an uncaught exception would stop them all. A failed listener has missed a change, so it immediately
+ * receives a full reload, which is repeated on each change until it succeeds. Not thread-safe.
  */
 public final class IsolatingListener implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(IsolatingListener.class);

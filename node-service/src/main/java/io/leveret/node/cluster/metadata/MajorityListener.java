@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.metadata;
 
-/** Hears whether this node belongs to a majority: one call per change, on one thread. */
+/** Listener for this node losing or regaining a majority. Called once per change, on a single thread. */
 public interface MajorityListener {
-    /** There was no Raft majority for the pause-after time. This node must stop serving. */
+    /** Called when there has been no Raft majority for the pause-after time. This node must stop serving. */
     void onMajorityLost();
 
-    /** There is a majority again, and this node has caught up with it. */
+    /** Called when there is a majority again and this node has caught up with it. */
     void onMajorityRegained();
 }

@@ -6,14 +6,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node that serves with a majority knows of another node. That node asks when it suspects a forced start.
+ * A majority member's view of another node, which requests this report when it suspects a forced boot.
  *
- * @param node the node that answers
- * @param isSettled false while that node has a new majority, and may still find that it was left behind
- * @param storeId of the node that asks; null when the cluster does not know it
- * @param boot the last one of the node that asks which the cluster has recorded
- * @param copies the replicas of the node that asks
- * @param formerCopies the replicas that it had when the answering node was forced to start
+ * @param node the responding node
+ * @param isSettled false while the responder's majority is new, and it may still turn out to have been left behind
+ * @param storeId the requester's store id, or null if the cluster has no record of it
+ * @param boot the requester's last boot that the cluster has recorded
+ * @param copies the requester's replicas
+ * @param formerCopies the replicas that the requester had when the responder was force-booted
  */
 public record MajorityReport(
         String node,
@@ -26,12 +26,13 @@ public record MajorityReport(
         List<ReplicaRef> copies,
         List<ReplicaRef> formerCopies) {
     /**
-     * One replica. Two logs that went different ways may give one generation to different queues, so all parts count.
+     * Identifies a replica. Diverged logs may assign the same generation to different queues, so all fields are
+     * compared.
      *
-     * @param replica its generation, which also names its stream in the journal
+     * @param replica the replica's generation, which also identifies its journal stream
      */
     public record ReplicaRef(String vhost, String name, long incarnation, long replica) {
-        /** The replicas of a node. */
+        /** Returns all replicas on a node. */
         public static List<ReplicaRef> allOnNode(NodeName node, ClusterImage image) {
             return image.placements().values().stream()
                     .filter(placement -> placement.replica(node) != null)
@@ -39,7 +40,7 @@ public record MajorityReport(
                     .toList();
         }
 
-        /** The replica of a queue on a node. Its generation is 0 if there is none. */
+        /** Returns the queue's replica on a node, with generation 0 if there is none. */
         public static ReplicaRef of(QueuePlacement queue, NodeName node) {
             Replica replica = queue.replica(node);
             return new ReplicaRef(

@@ -7,50 +7,48 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata of the cluster: what the nodes have agreed on, as far as this node has applied it. Any thread. */
+/** The cluster's replicated metadata, as far as this node has applied it. Thread-safe. */
 public interface MetadataStore extends Definitions {
-    /** The newest image that this node has applied. Never waits. */
+    /** Returns the latest image that this node has applied. Never blocks. */
     ClusterImage cluster();
 
     /**
-     * Proposes a command. The stage completes when the command is agreed and {@link #cluster} of this node contains its
-     * effect. It fails with {@link io.leveret.node.broker.definitions.DefinitionsUnavailableException} when there is no
-     * answer in time. The command may still take effect then.
+     * Proposes a command. The stage completes when the command is committed and this node's {@link #cluster} reflects
+     * it. On timeout it fails with {@link io.leveret.node.broker.definitions.DefinitionsUnavailableException}, and the
+     * command may still take effect.
      */
     CompletionStage<Outcome> propose(ClusterCommand command);
 
-    /** An image that contains every command that any node answered before this call. */
+    /** Completes with an image that includes every command acknowledged by any node before this call. */
     CompletionStage<ClusterImage> clusterUpToDate();
 
     /** Adds a listener for every command that is applied from now on, in order. */
-    @SuppressWarnings("overloads") // the two listeners take different records, so no lambda fits both
+    @SuppressWarnings("overloads") // the two listener types have different parameters, so a lambda is never ambiguous
     void addListener(MetadataListener listener);
 
-    /** Adds a listener that runs before {@link #cluster} shows a command, for what must exist as soon as it does. */
+    /** Adds a listener that runs before a command is visible in {@link #cluster}, to set up dependent state. */
     void addEarlyListener(MetadataListener listener);
 
-    /** Adds a listener that hears when this node loses or regains a majority. */
+    /** Adds a listener that is notified when this node loses or regains a majority. */
     void addMajorityListener(MajorityListener listener);
 
-    /** Completes when a node that was forgotten no longer counts for the majority, or is a member again. */
+    /** Completes when a removed node no longer counts towards the majority, or has become a member again. */
     CompletionStage<?> whenVoterRemoved(NodeName node);
 
-    /** The limits that this node applies to new definitions. */
     DefinitionLimits limits();
 
     NodeName localNode();
 
-    /** The boot of this process. It is raised at each start, and is on disk before it is used. */
+    /** Returns this process's boot number. It is incremented on each start, and persisted before use. */
     long boot();
 
-    /** The id of this node's data directory. */
     UUID storeId();
 
-    /** The Raft leader as far as this node knows; null during an election, or without a majority. */
+    /** Returns the last known Raft leader, or null during an election or without a majority. */
     @Nullable
     NodeName raftLeader();
 
-    /** Adds a task that runs when there is a new Raft leader. It must not block. */
+    /** Registers a callback for each new Raft leader. It must not block. */
     default void addRaftLeaderListener(Runnable task) {}
 
     /** Whether this node is the Raft leader. A hint only, because Raft checks each proposal anyway. */
@@ -58,9 +56,9 @@ public interface MetadataStore extends Definitions {
         return localNode().equals(raftLeader());
     }
 
-    /** Whether another node has answered this one as its Raft leader within the last second or so. A hint only. */
+    /** Whether the node has responded to this node, as Raft leader, within about the last second. A hint only. */
     boolean hasRecentResponseFrom(NodeName node);
 
-    /** False after the pause-after time without a Raft majority, until there is one again. */
+    /** Returns false once there has been no Raft majority for the pause-after time, until the majority is back. */
     boolean hasMajority();
 }

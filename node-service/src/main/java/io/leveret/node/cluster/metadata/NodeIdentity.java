@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The identity of this process: the id of its data directory, which is written once, and its boot, which is raised and
- * fsynced before this object exists. The boots of a new directory begin with the number of seconds since 2026. So a
- * node with a replaced disk has a higher boot than the one that the cluster remembers. If its clock is wrong, the store
- * reports this and the next start uses a higher boot. One per process; any thread may read it.
+ * Identifies this process by its data directory's id, which is written once, and its boot number, which is incremented
+ * and fsynced before this object is created. A new directory's boot numbers start at the number of seconds since 2026,
+ * so a node with a replaced disk gets a higher boot than the cluster has recorded. If its clock is wrong, the store
+ * reports the conflict and the next start uses a higher boot. One instance per process. Thread-safe.
  */
 public final class NodeIdentity {
     private static final String FILE_NAME = "identity";
@@ -35,9 +35,9 @@ public final class NodeIdentity {
     }
 
     /**
-     * Raises the boot of a data directory. Gives a new directory its id.
+     * Increments a data directory's boot number, and assigns an id if the directory is new.
      *
-     * @throws IOException when the file cannot be written, or is damaged
+     * @throws IOException if the file is corrupt or cannot be written
      */
     public static NodeIdentity incrementBoot(Path directory, Randomness randomness, NodeClock clock)
             throws IOException {
@@ -53,7 +53,7 @@ public final class NodeIdentity {
         return new NodeIdentity(file, storeId, 0).raiseBootAbove(Math.max(0, seconds));
     }
 
-    /** The identity with which a data directory was used last; empty for a new one. */
+    /** Reads the identity that a data directory was last used with. Returns empty for a new directory. */
     public static Optional<NodeIdentity> readLast(Path directory) throws IOException {
         AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
         Optional<byte[]> bytes = file.read();
@@ -61,9 +61,10 @@ public final class NodeIdentity {
     }
 
     /**
-     * Gives a data directory a new id, so that a cluster takes it for an empty disk. The boots count on.
+     * Assigns a new id to a data directory, so that the cluster treats it as an empty disk. Boot numbers keep
+     * increasing.
      *
-     * @throws IOException when the file cannot be written, or is damaged
+     * @throws IOException if the file is corrupt or cannot be written
      */
     public static void renewStoreId(Path directory, Randomness randomness, NodeClock clock) throws IOException {
         NodeIdentity previous = incrementBoot(directory, randomness, clock);
@@ -96,8 +97,8 @@ public final class NodeIdentity {
     }
 
     /**
-     * An identity with a boot above the recorded one, for the next start, or for this one while no other node knows its
-     * boot. Durable when this returns.
+     * Durably stores and returns an identity whose boot is above the recorded one. It is meant for the next start, or
+     * for the current one if no other node has seen its boot yet.
      */
     public NodeIdentity raiseBootAbove(long recordedBoot) throws IOException {
         RecordWriter out = new RecordWriter();

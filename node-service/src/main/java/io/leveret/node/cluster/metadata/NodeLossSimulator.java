@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the rules of {@link ClusterCommand.NodeDown} or {@link ClusterCommand.NodeLeaving} in private, one queue at a time.
- * So a question about one queue does not cost an image of all. Pure. One thread.
+ * Simulates {@link ClusterCommand.NodeDown} or {@link ClusterCommand.NodeLeaving} one queue at a time, so that checking
+ * a single queue does not require building a full image. Deterministic. Not thread-safe.
  */
 public final class NodeLossSimulator {
     private final List<NodeName> nodes;
     private final Cause cause;
     private final ClusterEdit edit;
 
-    /** @param nodes those that are down already are ignored */
+    /** @param nodes the departing nodes; any that are already down are ignored */
     public NodeLossSimulator(ClusterImage image, List<NodeName> nodes, boolean isCleanShutdown) {
         this.nodes = nodes.stream().filter(image::isLive).toList();
         this.cause = isCleanShutdown ? Cause.STOP : Cause.FAILURE;
@@ -26,14 +26,14 @@ public final class NodeLossSimulator {
         }
     }
 
-    /** An image in which the nodes are down. Its placements are the former ones: ask {@link #placementAfter} for each. */
+    /** Returns an image with the nodes down but the placements unchanged. Use {@link #placementAfter} for those. */
     public ClusterImage imageWithNodesDown() {
         return edit.image();
     }
 
     /**
-     * Null if the queue would be deleted. The cluster may notice the nodes in any order. This takes the worst, in which the
-     * leader goes last and finds no mirror to wait for it.
+     * Returns the queue's resulting placement, or null if it would be deleted. The cluster may detect the nodes in any
+     * order, so this assumes the worst case: the leader goes down last, and no mirror is left to wait for it.
      */
     public @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         NodeName leader = queue.leader();

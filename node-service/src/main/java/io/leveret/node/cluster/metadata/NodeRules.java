@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of commands about nodes. One such command changes all queues of the node at once. */
+/** Rules for the commands that concern nodes. Such a command updates all of the node's queues atomically. */
 final class NodeRules {
     private NodeRules() {}
 
@@ -97,7 +97,7 @@ final class NodeRules {
         return Outcome.UPDATED;
     }
 
-    /** What {@link #applyNodeDown} makes of one queue, without putting it into the edit. Null if it deletes the queue. */
+    /** Previews the effect of {@link #applyNodeDown} on one queue. Returns null if the queue would be deleted. */
     static @Nullable QueuePlacement placementAfterNodeDown(
             ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
         QueueOwner owner = edit.definitions.owner(placement.queue());
@@ -149,7 +149,7 @@ final class NodeRules {
         if (recorded.isLive()) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + node + " is running");
         }
-        // Nodes of 0.3.0 force a leader in any case, and all nodes must apply a command alike.
+        // Release 0.3.0 always forces a leader, and all nodes must apply a command identically.
         boolean mayWait = new FeatureFlags(edit.image()).isEnabled(Feature.DISK_RECOVERY);
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
@@ -212,7 +212,6 @@ final class NodeRules {
         return Outcome.UPDATED;
     }
 
-    /** See {@link ClusterImage#queuesDependingOn}. */
     static List<QueueName> queuesDependingOn(ClusterEdit edit, NodeName node) {
         List<QueueName> queues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
@@ -262,7 +261,7 @@ final class NodeRules {
         return Outcome.DELETED;
     }
 
-    /** The node's process has ended, or counts as ended. */
+    /** Releases the tasks of a node whose process has exited or is presumed dead. */
     private static void releaseTasks(ClusterEdit edit, NodeName node) {
         edit.tasks.forEach((task, owner) -> {
             if (owner.node().equals(node)) {
@@ -282,7 +281,7 @@ final class NodeRules {
         }
     }
 
-    /** Exclusive queues of the node's connections, except those of the given boot. */
+    /** Returns the exclusive queues owned by the node's connections, except for those of the given boot. */
     private static List<QueueName> orphanedExclusiveQueues(
             ClusterEdit edit, NodeName node, @Nullable Long excludedBoot) {
         return edit.definitions.owners().entrySet().stream()
@@ -306,7 +305,7 @@ final class NodeRules {
         }
     }
 
-    /** Releases before 1.2.0 keep a non-durable exchange only while a process runs that predates it. */
+    /** Releases before 1.2.0 keep a non-durable exchange only while a process that predates it is running. */
     private static boolean hasLiveProcessOlderThan(ClusterEdit edit, long declarationIndex) {
         for (ClusterNode node : edit.nodes.values()) {
             if (node.isLive() && node.upSince() < declarationIndex) {

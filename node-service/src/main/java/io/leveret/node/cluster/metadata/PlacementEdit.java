@@ -11,13 +11,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next placement of one queue while it is built: the effects of commands, and the election of a new leader. See
- * docs/internals/replication.md, "Metadata commands" and "The next leader". It reads liveness and policy from the edit
- * that it belongs to, so commands change nodes before queues. Each instance raises the version of the placement once.
- * One thread.
+ * Mutable builder for a queue's next placement. Implements the effects of commands, including leader election. See
+ * docs/internals/replication.md, "Metadata commands" and "The next leader". Liveness and policy are read from the
+ * enclosing edit, so commands must update nodes before queues. Each instance increments the placement's version once.
+ * Not thread-safe.
  */
 final class PlacementEdit {
-    /** The reason why a leader is gone. */
+    /** The reason why a node went down. */
     enum Cause {
         FAILURE,
         STOP
@@ -52,7 +52,7 @@ final class PlacementEdit {
         return original.queue();
     }
 
-    /** Puts the result into the image, unless the queue is lost. The caller deletes a lost queue. */
+    /** Writes the result to the image, unless the queue is lost. The caller must delete a lost queue. */
     void finish() {
         if (!isLost) {
             clusterEdit.put(result());
@@ -72,7 +72,7 @@ final class PlacementEdit {
                 List.copyOf(replicas));
     }
 
-    /** Whether the queue is not durable, has no leader, and no live mirror waits for one that may return. */
+    /** Whether the queue is non-durable and leaderless, with no live mirror waiting for a replica to return. */
     boolean isLost() {
         return isLost;
     }
@@ -97,7 +97,7 @@ final class PlacementEdit {
         startEpoch(to, Promotion.Kind.MOVED);
     }
 
-    /** The same leader begins an epoch above this one. */
+    /** Starts a new epoch above the given one, with the same leader. */
     void raiseEpoch(long floorEpoch) {
         epoch = clusterEdit.nextAbove(Math.max(epoch, floorEpoch));
         isOpened = false;
@@ -111,7 +111,7 @@ final class PlacementEdit {
         replicas.add(new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
     }
 
-    /** The node is down, so it is not the leader. */
+    /** Moves a replica to its node's new name. The node is down, so it cannot be the leader. */
     void rename(NodeName from, NodeName to) {
         updateReplica(
                 from,
@@ -131,7 +131,7 @@ final class PlacementEdit {
         }
     }
 
-    /** The replica on a node has lost its memory. See {@link ClusterCommand.Rebuild}. */
+    /** Handles a replica that has lost its in-memory state. See {@link ClusterCommand.Rebuild}. */
     void rebuild(NodeName node) {
         if (node.equals(leader)) {
             onNodeRestarted(node);
@@ -140,25 +140,25 @@ final class PlacementEdit {
         }
     }
 
-    /** The node's disk is empty. What the replica held no longer counts. */
+    /** Replaces the node's replica with an empty one of a new generation, for example after its disk was lost. */
     void wipe(NodeName node) {
         updateReplica(node, replica -> new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
     }
 
-    /** An earlier replica of the node takes the place of its present one, if it has one. The leader merges it. */
+    /** Replaces the node's replica, if any, with an earlier one that the leader then merges. */
     void reinstateAsAbandoned(NodeName node, long generation) {
         replicas.removeIf(replica -> replica.node().equals(node));
         replicas.add(new Replica(node, generation, 0, false, false, true));
     }
 
-    /** Whether some replica, live or not, has all that was committed. */
+    /** Whether any replica, live or not, holds everything that was committed. */
     boolean hasCompleteReplica() {
         return replicas.stream().anyMatch(replica -> replica.isInSync() || (isDurable && replica.isHolder()));
     }
 
     /**
-     * The node's copy of the queue has lost records. It keeps the rest, and only counts as complete while nobody has more:
-     * then it is the best that there is, and the others bring what it lacks.
+     * Handles a replica that has lost records. It keeps the rest, but remains a holder only if there is no other
+     * holder. In that case it is the best replica available, and the others supply what it lacks.
      */
     void onReplicaCorrupt(NodeName node) {
         boolean hasOtherHolder = replicas.stream()
@@ -170,7 +170,7 @@ final class PlacementEdit {
         }
     }
 
-    /** A node has failed or stopped. The edit already records it as not live. */
+    /** Handles a node that has failed or stopped. The cluster edit must already record it as down. */
     void onNodeDown(NodeName node, Cause cause) {
         if (node.equals(leader)) {
             isStopped = cause == Cause.STOP;
@@ -180,7 +180,7 @@ final class PlacementEdit {
         }
     }
 
-    /** A node has started with a new boot, so its memory is empty. */
+    /** Handles a node that has started with a new boot, and has therefore lost its in-memory state. */
     void onNodeRestarted(NodeName node) {
         if (node.equals(leader)) {
             isStopped = false;
@@ -192,7 +192,7 @@ final class PlacementEdit {
         }
     }
 
-    /** A node that was recorded as down is live again with the same boot. */
+    /** Handles a node that was recorded as down, and is live again with the same boot. */
     void onNodeRejoined(NodeName node) {
         if (leader != null) {
             return;
@@ -205,23 +205,23 @@ final class PlacementEdit {
         }
     }
 
-    /** A node is removed for good while the queue has no leader. An operator has decided this. */
+    /** Forces an election for a leaderless queue after an operator has permanently removed one of its nodes. */
     void forceElection() {
         if (!promoteFirstLive(replica -> replica.isHolder() && isDurable, Promotion.Kind.RECOVERED)) {
             forceUncleanPromotion();
         }
     }
 
-    /** Applies rule 3, whatever the policy says. Returns false when no replica is live. */
+    /** Applies rule 3 of the leader election regardless of the policy. Returns false if no replica is live. */
     boolean forceUncleanPromotion() {
         return promoteUnclean(null, Promotion.Kind.FORCED);
     }
 
     /**
-     * The leader is gone. Applies the first of the four rules in docs/internals/replication.md, "The next leader", that
-     * matches.
+     * Handles the loss of the leader by applying the first matching rule in docs/internals/replication.md,
+     * "The next leader".
      *
-     * @param emptyNode the same node if its memory is lost, else null
+     * @param emptyNode the former leader if it has lost its in-memory state, otherwise null
      */
     private void onLeaderLost(NodeName formerLeader, @Nullable NodeName emptyNode) {
         isOpened = false;
@@ -242,10 +242,9 @@ final class PlacementEdit {
     }
 
     /**
-     * Applies rules 2 to 4.
+     * Applies rules 2 to 4 of the leader election.
      *
-     * @param restartedNode the node that has just lost its memory or stopped; it holds nothing of a queue that is not
-     *     durable
+     * @param restartedNode the node that has just restarted or stopped, and so holds nothing of a non-durable queue
      */
     private void electLeader(@Nullable NodeName restartedNode) {
         if (isDurable && promoteFirstLive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
@@ -258,7 +257,7 @@ final class PlacementEdit {
         isLost = !isDurable && (clusterEdit.isV1Command || !isAwaitingInSyncReplica(restartedNode));
     }
 
-    /** Whether a live mirror waits for a member that may return with its memory, because the policy says so. */
+    /** Whether the policy makes a live mirror wait for an in-sync replica that may return with its memory intact. */
     private boolean isAwaitingInSyncReplica(@Nullable NodeName restartedNode) {
         return replicas.stream().anyMatch(replica -> clusterEdit.isLive(replica.node()))
                 && replicas.stream()
@@ -300,8 +299,8 @@ final class PlacementEdit {
     }
 
     /**
-     * Only one replica is trusted from here on. The others may hold messages that it lost, and are asked for them when
-     * they are live.
+     * Promotes a replica that may lack messages. The other replicas become abandoned, and are merged once they are
+     * live.
      */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
         shrinkInSyncSetTo(node);

@@ -27,9 +27,9 @@ public record Promotion(
         UNCLEAN,
         /** An operator forced a promotion that the policy does not allow. */
         FORCED,
-        /** A planned move. */
+        /** A planned leader move. */
         MOVED,
-        /** No replica may lead. */
+        /** No replica is eligible to lead. */
         NONE
     }
 }

@@ -4,10 +4,10 @@ import io.leveret.model.NodeName;
 import java.util.UUID;
 
 /**
- * Identifies one proposal, so that a command that is in the log twice takes effect once. The client is a process: node,
- * data directory and boot.
+ * Identifies a proposal, so that a command that appears in the log twice takes effect only once. The client is a
+ * process, identified by node, data directory and boot.
  *
- * @param number 1, 2, 3 … for each client
- * @param floor all lower numbers of this client were answered, so their results may be dropped
+ * @param number the client's sequence number, starting at 1
+ * @param floor all of the client's proposals below this number have completed, so their results may be dropped
  */
 public record ProposalId(NodeName node, UUID storeId, long boot, long number, long floor) {}

@@ -9,14 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas and the leader of a queue: see docs/internals/replication.md, "Placement of a queue". Immutable.
  *
- * @param incarnation identifies the queue; a queue that is declared again under the same name has another one
+ * @param incarnation identifies the queue; a queue redeclared under the same name gets a new incarnation
  * @param epoch identifies the leadership: cluster generation in the upper 16 bits, then a counter
- * @param leader null while no replica may lead
- * @param version grows with each change of this placement, and of the boot or liveness of a node in it
+ * @param leader null while no replica is eligible to lead
+ * @param version increases whenever this placement changes, or the boot or liveness of one of its nodes
  * @param isOpened whether the leader of this epoch may commit
  * @param lossyEpoch the epoch in which messages may have been lost; 0 for none
- * @param isStopped whether the last leader stopped as planned; this selects the promotion policy while there is no
- *     leader
+ * @param isStopped whether the last leader shut down cleanly; selects the promotion policy while there is no leader
  * @param replicas oldest first
  */
 public record QueuePlacement(
@@ -29,7 +28,7 @@ public record QueuePlacement(
         long lossyEpoch,
         boolean isStopped,
         List<Replica> replicas) {
-    /** The replica on a node, or null. */
+    /** Returns the replica on a node, or null if there is none. */
     public @Nullable Replica replica(NodeName node) {
         for (Replica replica : replicas) {
             if (replica.node().equals(node)) {
@@ -54,8 +53,8 @@ public record QueuePlacement(
     }
 
     /**
-     * Whether nobody leads the queue, and no replica with all its messages can return: the last one was wiped or forgotten.
-     * A policy that waits for such a replica would wait for ever.
+     * Whether the queue is leaderless and no complete replica can return, because the last one was wiped or its node
+     * was removed. A policy that waits for such a replica would wait forever.
      */
     public boolean isStuckLeaderless() {
         return leader == null && replicas.stream().noneMatch(replica -> replica.isInSync() || replica.isHolder());

@@ -5,8 +5,8 @@ import io.leveret.model.NodeName;
 /**
  * One replica of a queue: see docs/internals/replication.md, "Placement of a queue".
  *
- * @param generation names this replica: no other replica in the cluster ever has the same; it is new when the replica is
- *     added or its disk is replaced, and the state of an earlier one does not count
+ * @param generation cluster-wide unique id of this replica. A new one is assigned when the replica is added or its disk
+ *     is replaced, which invalidates the state of the previous generation.
  * @param leftAt the version at which it last left the in-sync set; 0 if it was never in it
  * @param isInSync whether it is in the in-sync set, whose replicas hold every committed event
  * @param isHolder whether its disk holds every event that was committed to disk

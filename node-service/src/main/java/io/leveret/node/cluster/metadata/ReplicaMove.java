@@ -7,23 +7,23 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rebalance wants a queue's replica on another node. The metadata has this as a task of the node that runs the rebalance, so
- * the move is cancelled when that process ends. Needs {@link Feature#REPLICA_PLACEMENT}. Pure.
+ * A rebalance's request to move a queue's replica to another node. It is stored in the metadata as a task of the node
+ * that runs the rebalance, so the move is cancelled when that process exits. Requires
+ * {@link Feature#REPLICA_PLACEMENT}. Deterministic.
  */
 public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
     private static final String PREFIX = "replica-move ";
 
-    /** Whether a task is a move, and not a bridge. */
+    /** Whether the task is a replica move rather than a bridge. */
     public static boolean isMoveTask(String task) {
         return task.startsWith(PREFIX);
     }
 
-    /** The tasks of all moves, by name. */
     public static SortedMap<String, TaskOwner> tasks(ClusterImage image) {
         return tasksWithPrefix(image, PREFIX);
     }
 
-    /** The move of a queue; null for none. Of two, the first counts. */
+    /** Returns the queue's pending move, or null if there is none. If there are several, the first one wins. */
     public static @Nullable ReplicaMove of(ClusterImage image, long incarnation) {
         if (image.tasks().isEmpty()) {
             return null;
@@ -32,7 +32,7 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
         return queueTasks.isEmpty() ? null : parse(image, queueTasks.firstKey());
     }
 
-    /** Null if one of its nodes has left the cluster. */
+    /** Parses a task name. Returns null if either node has left the cluster. */
     public static @Nullable ReplicaMove parse(ClusterImage image, String task) {
         String[] fields = task.substring(PREFIX.length()).split(" ", -1);
         Map<String, NodeName> nodesByNumber = new HashMap<>();
@@ -42,7 +42,7 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
         return from == null || to == null ? null : new ReplicaMove(Long.parseLong(fields[0]), from, to);
     }
 
-    /** The name of its task; null if one of its nodes has left the cluster. Node names may contain the separator. */
+    /** Returns the task name, or null if a node has left. Uses node numbers, as names may contain spaces. */
     public @Nullable String taskName(ClusterImage image) {
         ClusterNode source = image.node(from);
         ClusterNode target = image.node(to);
@@ -51,7 +51,7 @@ public record ReplicaMove(long incarnation, NodeName from, NodeName to) {
                 : PREFIX + incarnation + " " + source.number() + " " + target.number();
     }
 
-    /** A deleted queue needs no move. */
+    /** Whether the move has completed or the queue has been deleted. */
     public boolean isDone(ClusterImage image) {
         QueuePlacement queue = image.placement(incarnation);
         return queue == null || (queue.replica(from) == null && queue.isInSync(to));

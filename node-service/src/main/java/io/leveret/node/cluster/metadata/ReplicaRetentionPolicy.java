@@ -12,39 +12,39 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of the replicas in the data folder of a node. No other code decides that a replica is deleted: see
- * docs/operating/recovery.md. Pure.
+ * Decides whether each replica in a node's data directory is kept, merged, set aside or deleted. No other code may
+ * decide to delete a replica. See docs/operating/recovery.md. Deterministic.
  *
- * @param image the metadata of the cluster, up to date
- * @param storeId of the data folder
+ * @param image the up-to-date cluster metadata
+ * @param storeId the id of the data directory
  */
 public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID storeId) {
 
-    /** What becomes of a replica. */
+    /** The action to take for a stored replica. */
     public enum Verdict {
-        /** The metadata assigns it to this data folder. */
+        /** The metadata assigns the replica to this data directory. */
         KEEP,
-        /** It has no message, or the metadata has removed it from this data folder. */
+        /** The replica is empty, or the metadata has removed it from this data directory. */
         DELETE,
-        /** Its queue still exists, and takes the messages that it lacks. */
+        /** The queue still exists, and merges the messages that it lacks from the replica. */
         MERGE,
-        /** Nothing says that its messages are obsolete, and no queue can merge them. An operator decides. */
+        /** The messages are not known to be obsolete, and no queue can merge them. An operator must decide. */
         SET_ASIDE
     }
 
     /**
-     * A replica as the journal has it.
+     * A replica as found in the journal.
      *
-     * @param incarnation 0 if the record that tells it is unreadable
-     * @param queue as the node's own metadata named it; null if that is not known
+     * @param incarnation 0 if the record that contains it is unreadable
+     * @param queue the name according to the node's local metadata, or null if unknown
      */
     public record StoredReplica(
             long generation, long incarnation, @Nullable QueueName queue, long messages) {}
 
     /**
-     * Whether a running process may delete each replica that the image does not assign to it. It may not once the node is
-     * forgotten or another process has taken its place, because that process has lost the replicas without anybody
-     * having looked at them.
+     * Whether a running process may delete the replicas that the image does not assign to it. It may not once the node
+     * has been removed or another process has replaced it, because the replicas were then unassigned without their
+     * contents being checked.
      */
     public boolean mayDeleteUnassigned(long boot) {
         ClusterNode recordedNode = image.node(self);
@@ -52,11 +52,11 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     }
 
     /**
-     * The verdicts at a start, before the node proposes that it is up.
+     * Computes the verdicts at startup, before the node proposes NodeUp.
      *
-     * @param isReturning the folder is from this cluster, but the cluster has gone on without it: it was away, set back,
-     *     or left behind by a forced start
-     * @return by generation
+     * @param isReturning whether the directory belongs to this cluster, but the cluster has moved on without it: it was
+     *     absent, rolled back, or left behind by a forced boot
+     * @return the verdicts, keyed by replica generation
      */
     public Map<Long, Verdict> verdictsAtStartup(List<StoredReplica> storedReplicas, boolean isReturning) {
         ClusterNode recordedNode = image.node(self);
@@ -73,13 +73,12 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
                 claimedIncarnations.add(queue.incarnation());
             }
         }
-        // A node has one replica of a queue, so only the newest can be merged.
+        // A node can hold only one replica per queue, so only the newest can be merged.
         for (StoredReplica replica : storedReplicas.stream()
                 .sorted(Comparator.comparingLong(StoredReplica::generation).reversed())
                 .toList()) {
             QueuePlacement queue = image.placement(replica.incarnation());
-            // A generation that this metadata has not given out, or has given to another queue, is from another
-            // history.
+            // A generation that this metadata never issued, or issued for another queue, comes from a diverged history.
             boolean isFromThisHistory = replica.generation() <= image.lastReplicaGeneration
                     && !assigned.containsKey(replica.generation())
                     && (queue == null || belongsTo(replica, queue));
@@ -94,7 +93,7 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
         return verdicts;
     }
 
-    /** The queues with a replica on this node, by the generation of that replica. */
+    /** Returns the queues with a replica on this node, keyed by that replica's generation. */
     public Map<Long, QueuePlacement> assignedQueues() {
         Map<Long, QueuePlacement> queues = new HashMap<>();
         for (QueuePlacement placement : image.placements().values()) {
@@ -112,10 +111,11 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     }
 
     /**
-     * The verdict when the node gives up its whole data folder, by a reset or because it belongs to another cluster.
+     * Computes the verdict when the whole data directory is discarded, either by a reset or because it belongs to
+     * another cluster.
      *
-     * @param isOperatorReset an operator resets the node. The image is its own, and no longer has it if it has handed its mirrored
-     *     queues over
+     * @param isOperatorReset whether an operator is resetting the node. The image is then the node's own, and no longer
+     *     lists the node if it has handed over its mirrored queues.
      */
     public Verdict verdictAtReset(StoredReplica replica, boolean isOperatorReset) {
         boolean isHandedOver =

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import org.pcollections.TreePMap;
 
-/** The bytes of a whole image, for snapshots: magic, version, fields, CRC-32C. Equal images have equal bytes. */
+/** Encodes a whole image for a snapshot: magic, version, fields, CRC-32C. Equal images produce identical bytes. */
 public final class SnapshotCodec {
     /** "LVMI" */
     private static final int MAGIC = 0x4c564d49;
@@ -64,7 +64,7 @@ public final class SnapshotCodec {
         return out.finishWithChecksum();
     }
 
-    /** @throws CodecException when the bytes are not an image of a known version */
+    /** @throws CodecException if the bytes are not an image of a known version */
     public static ClusterImage decode(byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = readVersion(in);
@@ -74,7 +74,7 @@ public final class SnapshotCodec {
         return readImage(in, version);
     }
 
-    /** Whether the bytes are an intact image of format 1. */
+    /** Whether the bytes are an intact format 1 image. */
     public static boolean isV1(byte[] bytes) {
         try {
             return readVersion(RecordReader.ofChecksummed(bytes)) == V1_VERSION;
@@ -83,7 +83,7 @@ public final class SnapshotCodec {
         }
     }
 
-    /** Only a conversion may read these bytes, because the log and the journal beside them must change, too. */
+    /** Decodes a format 1 image. Only for conversion, as the log and the journal must be converted too. */
     public static ClusterImage decodeV1(byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = readVersion(in);
@@ -255,7 +255,7 @@ public final class SnapshotCodec {
         return new ClientResults(storeId, boot, floor, byNumber);
     }
 
-    /** Also used for the answer to a proposal. */
+    /** Also used for the response to a proposal. */
     static void writeOutcome(RecordWriter out, Outcome outcome) {
         out.putByte(outcome.kind().ordinal());
         Refusal refusal = outcome.refusal();

@@ -3,8 +3,8 @@ package io.leveret.node.cluster.metadata;
 import io.leveret.model.NodeName;
 
 /**
- * The process that runs a task of which the cluster has one, such as a shovel.
+ * The process that runs a cluster-wide singleton task, such as a shovel.
  *
- * @param since the log index at which it took the task over
+ * @param since the log index at which the process claimed the task
  */
 public record TaskOwner(NodeName node, long boot, long since) {}

@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps non-durable exchanges through a rolling upgrade. Until {@link Feature#TRANSIENT_EXCHANGES} is enabled, every node must
- * delete such an exchange when the last process that predates it ends. This class declares the exchange and its bindings again,
- * and keeps this node from routing in between. Each upgraded node does so; the commands are idempotent.
+ * Preserves non-durable exchanges during a rolling upgrade. Until {@link Feature#TRANSIENT_EXCHANGES} is enabled, every
+ * node must delete such an exchange when the last process that predates it exits. This class redeclares the exchange
+ * and its bindings, and blocks routing on this node in the meantime. Each upgraded node does so; the commands are
+ * idempotent.
  *
  * <p>Thread-safe. Bound: the deleted definitions.
  */
@@ -31,7 +32,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
     private final MetadataStore store;
     private final SerialExecutor executor;
 
-    /** In the order in which they depend on each other. */
+    /** Changes still to be proposed, in dependency order. */
     private final Set<DefinitionChange> pending = new LinkedHashSet<>();
 
     private @Nullable CompletableFuture<@Nullable Void> restoreFuture;
@@ -45,7 +46,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         this.executor = executor;
     }
 
-    /** Restores what is deleted from now on. Idempotent. */
+    /** Starts restoring exchanges that are deleted from now on. Idempotent. */
     public synchronized void start() {
         if (!isStarted) {
             isStarted = true;
@@ -53,7 +54,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         }
     }
 
-    /** Whether the image lacks nothing that is to be restored. */
+    /** Whether the image contains everything that had to be restored. */
     public boolean isComplete(ClusterImage image) {
         return image.index() >= firstCompleteIndex;
     }
@@ -67,7 +68,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
     public synchronized void onMetadataChanged(ClusterDelta delta, ClusterImage next) {
         DefinitionsDelta changes = delta.definitions();
         if (!pending.isEmpty()) {
-            // Another node was faster. A second declaration could undo a client's later deletion.
+            // Another node restored these first. Declaring them again could undo a client's later deletion.
             changes.exchangesDeclared()
                     .forEach(exchange -> pending.remove(new DefinitionChange.DeclareExchange(exchange)));
             changes.queuesDeclared().stream()
@@ -90,7 +91,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
         }
     }
 
-    /** The changes that restore the deleted exchanges, except for what went with the queues of the node. */
+    /** Returns the changes that restore the exchanges, except anything deleted along with the node's queues. */
     private static List<DefinitionChange> restoringChanges(DefinitionsImage before, DefinitionsDelta changes) {
         DefinitionsImage desired = new DefinitionChange.DeleteLost(
                         changes.queuesDeleted().stream()
@@ -119,7 +120,10 @@ public final class TransientExchangeRestorer implements MetadataListener {
                 .whenComplete((ignored, failure) -> executor.execute(() -> onAttemptFinished(failure != null)));
     }
 
-    /** Proposes everything together, so that it shares log entries, and old nodes hardly see an exchange without its bindings. */
+    /**
+     * Proposes everything together, so that it shares log entries, and old nodes rarely see an exchange without its
+     * bindings.
+     */
     private CompletionStage<?> proposePending() {
         List<DefinitionChange> changes;
         synchronized (this) {
@@ -133,13 +137,16 @@ public final class TransientExchangeRestorer implements MetadataListener {
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change) {
-        // Only submit chooses the nodes of a queue. The others bypass it, because its limits apply to new definitions.
+        // Only submit() chooses a queue's nodes. Other changes bypass it, as its limits are for new definitions.
         return change instanceof DefinitionChange.DeclareQueue
                 ? store.submit(change)
                 : store.propose(new ClusterCommand.Define(change));
     }
 
-    /** A refused change may have overtaken one that it depends on, so it is given up only after an attempt without progress. */
+    /**
+     * Removes completed changes. A refused change may have overtaken one that it depends on, so it is dropped only
+     * after an attempt that made no progress.
+     */
     private synchronized void removeCompleted(
             List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
         boolean hasProgress =

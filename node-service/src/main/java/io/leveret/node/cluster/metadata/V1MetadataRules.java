@@ -11,15 +11,16 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What the commands and snapshots of format 1 mean today. Each node converts its own files, whose snapshots end at
- * different entries. So a converted snapshot must equal the result of the converted entries before it.
+ * Interprets format 1 commands and snapshots in the current format. Each node converts its own files, and their
+ * snapshots end at different entries, so a converted snapshot must equal the result of applying the converted entries
+ * that precede it.
  *
- * <p>Format 1 counted the generations of replicas for each queue, and numbered journal streams by the incarnation. So the
- * incarnation becomes the generation, and later generations begin above all incarnations. A replica that was added again
- * while its node was down keeps its messages, and is compared with the leader like any that is behind. Pure.
+ * <p>Format 1 counted replica generations per queue, and numbered journal streams by incarnation. The incarnation
+ * therefore becomes the generation, and later generations start above all incarnations. A replica that was re-added
+ * while its node was down keeps its messages, and is compared with the leader like any lagging replica. Deterministic.
  */
 final class V1MetadataRules {
-    /** More than any log of format 1 has entries. */
+    /** Exceeds the number of entries in any format 1 log. */
     private static final long MAX_INDEX = 1L << 40;
 
     private V1MetadataRules() {}
@@ -34,7 +35,7 @@ final class V1MetadataRules {
         return outcome;
     }
 
-    /** Gives the placements that the edit has changed their generations. */
+    /** Assigns current-format replica generations to the placements that the edit has changed. */
     static void renumber(ClusterEdit edit) {
         for (ClusterDelta.PlacementChange change : edit.delta().placements()) {
             QueuePlacement placement = change.after();
@@ -67,7 +68,7 @@ final class V1MetadataRules {
                 replicas);
     }
 
-    /** The version in a step is stale whenever its generation is, so the same steps take effect. */
+    /** A step with a stale generation also has a stale version, so renumbering does not change which steps apply. */
     private static Join withNewGenerations(Join join) {
         return new Join(join.steps().stream()
                 .map(step -> new Join.Step(
@@ -75,7 +76,7 @@ final class V1MetadataRules {
                 .toList());
     }
 
-    /** The exchange for events did not exist yet. */
+    /** Whether the command binds the event exchange, which did not exist in format 1. */
     private static boolean bindsEventExchange(ClusterCommand command) {
         if (!(command instanceof Define define && define.change() instanceof DefinitionChange.Bind bind)) {
             return false;

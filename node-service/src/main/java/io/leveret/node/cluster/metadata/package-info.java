@@ -1,4 +1,4 @@
-/** The metadata of the cluster: its image, the commands that change it, and their rules. */
+/** The cluster metadata: its image, the commands that change it, and their rules. */
 @NullMarked
 package io.leveret.node.cluster.metadata;
 

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of a queue, from its declaration to its deletion, for the clients of this node. Publishes and subscriptions
- * stay here while the leader changes, and are connected to each new one. Any thread.
+ * Handle through which this node's clients use one incarnation of a queue. Publishes and subscriptions are retained
+ * across leader changes, and are reconnected to each new leader. Thread-safe.
  */
 final class ClusterQueue implements QueueHandle {
     private static final long STATISTICS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -65,9 +65,8 @@ final class ClusterQueue implements QueueHandle {
         return !publishers.isEmpty() || !subscriptions.isEmpty();
     }
 
-    // ---- metadata and links, on the thread that reports the change
+    // ---- metadata and link events, called on the reporting thread
 
-    /** The placement changed. */
     void onPlacementChanged(QueuePlacement placement) {
         if (route.update(placement)) {
             connect();
@@ -77,7 +76,7 @@ final class ClusterQueue implements QueueHandle {
         }
     }
 
-    /** The link to a node came up or ended. */
+    /** Called when the link to a node comes up or goes down. */
     void onLinkChanged(NodeName node) {
         if (node.equals(route.leader().node())) {
             connect();
@@ -127,7 +126,7 @@ final class ClusterQueue implements QueueHandle {
         publishers.onPublisherClosed(publisher);
     }
 
-    /** A leader answers a channel of this node. @param callerExecutor the calling executor */
+    /** Routes a leader's response to a local channel. @param callerExecutor the calling executor */
     void dispatchToOrigin(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         publishers.onLeaderMessage(callerExecutor, message);
     }
@@ -144,7 +143,7 @@ final class ClusterQueue implements QueueHandle {
         return usage.track(() -> subscriptions.get((OriginSubscription) passiveSubscription));
     }
 
-    // ---- questions to the leader
+    // ---- leader queries
 
     @Override
     public CompletionStage<QueueCounts> counts() {

@@ -28,16 +28,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All queues of the cluster, for the clients of this node. It follows the metadata and the links, and passes the
- * answers of leaders to the origins on this node. The composition root builds it after {@link LocalReplicas} and before
- * the first link is made.
+ * Provides this node's clients with handles to all queues in the cluster. Tracks metadata and link changes, and routes
+ * leaders' responses to local origins. Must be created after {@link LocalReplicas} and before the first link is
+ * established.
  */
 public final class ClusterQueueDirectory implements QueueDirectory {
     /**
-     * The parts of the node that the directory needs.
-     *
-     * @param executor where questions to leaders are asked and answered
-     * @param publishDeadlineNanos how long a publish may wait for a leader and its answer
+     * @param executor runs leader queries and their callbacks
+     * @param publishDeadlineNanos how long a publish may wait for a leader and its response
      */
     public record Dependencies(
             MetadataStore store,
@@ -71,19 +69,19 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();
         reload(image);
-        // The store may have applied more before the listener was added.
+        // The store may have applied more commands before the listener was added.
         while (store.cluster().index() != image.index()) {
             image = store.cluster();
             reload(image);
         }
     }
 
-    /** Limits the state that is kept for pairs of a publisher and a queue. */
+    /** Limits the memory used for state per publisher and queue. */
     public void limitPublisherState(LongSupplier maxBytes) {
         context.originCache.setMaxBytes(maxBytes);
     }
 
-    /** Connects the queues that a node leads again when the link to the node comes up or ends. */
+    /** Reconnects the queues led by a node when the link to that node comes up or goes down. */
     private final class LinkListener implements PeerListener {
         @Override
         public void onLinkUp(PeerLink link) {
@@ -107,8 +105,8 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue == null || isLedLocally(queue)) {
             return CompletableFuture.completedFuture(null);
         }
-        // The leader may apply the metadata later than this thread, and a get would overtake a publish that waits for
-        // it.
+        // The leader may apply the metadata later than this thread, so a get could overtake a publish that is waiting
+        // for it.
         return queryClient
                 .send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
@@ -119,7 +117,9 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return queue == null ? null : queue.usage();
     }
 
-    /** Whether a publisher or consumer on this node uses a queue that one of these nodes leads. Visits every queue. */
+    /**
+     * Whether any local publisher or consumer uses a queue that is led by one of the given nodes. Scans every queue.
+     */
     public boolean usesQueuesLedBy(Set<NodeName> nodes) {
         return byIncarnation.values().stream()
                 .filter(ClusterQueue::hasLocalClients)
@@ -132,7 +132,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return replica != null && replica.isLeading();
     }
 
-    /** A new queue gets its handle before the image shows it. A deleted one loses it afterwards. */
+    /** Creates handles before new queues become visible in the image. Deletions are handled afterwards. */
     private void addNewQueues(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload() || !delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
@@ -202,7 +202,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         }
     }
 
-    /** A leader on this node answers a channel of any node. Called on the queue's executor. */
+    /** Routes a local leader's response to a channel on any node. Called on the queue's executor. */
     private void dispatchToOrigin(long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         NodeName node = context.nodeName(message.channel().node());
         if (node == null) {
@@ -223,17 +223,15 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         }
     }
 
-    /** The connections with leaders and consumers on other nodes. */
     RemoteQueueService remoteService() {
         return remoteService;
     }
 
-    /** The number of this node. */
     int localNodeNumber() {
         return context.localNodeNumber();
     }
 
-    /** The name of a node, or null for a number that the metadata does not know. */
+    /** Returns the name of the node with this number, or null if the number is not in the metadata. */
     @Nullable
     NodeName nameOf(int number) {
         return context.nodeName(number);

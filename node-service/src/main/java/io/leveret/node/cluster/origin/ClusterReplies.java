@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the answers to requests (direct reply-to) to the requester's channel, on any node.
+ * Routes direct reply-to messages to the requester's channel, on any node.
  *
  * <pre>
  * responder's node                    requester's node
@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   is it open? (number, key)   ──►   1 or 0
  * </pre>
  *
- * While a link has no credit, answers wait in order. Their bound is the window of unanswered publishes of the
- * connection that published them. When a link ends, its waiting answers are dropped.
+ * While a link has no credit, replies are queued in order. They are bounded by the publishing connection's window of
+ * unconfirmed publishes. When a link closes, its queued replies are dropped.
  */
 public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListener {
     private static final long QUERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -48,9 +48,9 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pendingReplies = new ConcurrentHashMap<>();
 
     /**
-     * Makes the object and registers it with the transport.
+     * Creates an instance and registers it with the transport.
      *
-     * @param executor where questions to other nodes are asked
+     * @param executor runs the requests to other nodes
      */
     public static ClusterReplies register(
             ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness randomness) {
@@ -72,7 +72,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
                 (peer, request) -> CompletableFuture.completedFuture(handleIsOpenQuery(request)));
     }
 
-    /** One executor's way through one link. Only this executor uses the queue of waiting answers. */
+    /** A link and the executor that sends over it. Only that executor accesses the route's pending replies. */
     private record Route(PeerLink link, SerialExecutor executor) {}
 
     private record PendingReply(Publisher publisher, long number, ReplyAddress to, Message message) {}
@@ -109,7 +109,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             send(route, reply);
         } else {
             pendingReplies.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
-            // The link may have got credit, or ended, before the answer was added.
+            // The link may have regained credit, or closed, before the reply was queued.
             drain(route);
         }
     }
@@ -127,7 +127,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         reply.publisher().onPublishResult(reply.number(), true);
     }
 
-    /** Sends what the link has credit for. On the route's executor. */
+    /** Sends as many pending replies as the link has credit for. Called on the route's executor. */
     private void drain(Route route) {
         ArrayDeque<PendingReply> queue = pendingReplies.get(route);
         if (queue == null) {

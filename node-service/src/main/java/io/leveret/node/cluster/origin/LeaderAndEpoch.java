@@ -6,11 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node leads a queue.
+ * The current leader of a queue, and its epoch.
  *
- * @param version of the placement that says so
+ * @param version the version of the placement that this was derived from
  * @param node null while the queue has no leader
- * @param isLost whether the queue has no leader and no other node could lead it: it has at most one replica
+ * @param isLost whether the queue is leaderless and has at most one replica, so that no other node can take over
  */
 record LeaderAndEpoch(long version, long epoch, @Nullable NodeName node, boolean isLost) {
     static LeaderAndEpoch of(QueuePlacement placement) {
@@ -21,7 +21,7 @@ record LeaderAndEpoch(long version, long epoch, @Nullable NodeName node, boolean
                 placement.leader() == null && placement.replicas().size() <= 1);
     }
 
-    /** Whether origins can stay connected as they are. */
+    /** Whether the leader is unchanged, so that origins do not have to reconnect. */
     boolean isSameLeader(LeaderAndEpoch other) {
         return epoch == other.epoch && isLost == other.isLost && Objects.equals(node, other.node);
     }

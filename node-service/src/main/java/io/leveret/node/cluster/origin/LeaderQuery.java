@@ -13,17 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A rare question to the leader of a queue, and the layout of its answer.
+ * An infrequent query to a queue's leader, with the encoding of its response.
  *
- * @param <T> the answer
+ * @param <T> the response type
  */
 sealed interface LeaderQuery<T> {
-    /** Answers the question, on the queue's executor. */
+    /** Executes the query on the queue's executor. */
     T execute(QueueLeader leader);
 
     /**
-     * Whether the question counts as a use of the queue. If so, it gets no answer while an unused queue is being
-     * deleted.
+     * Whether the query counts as a use of the queue. Such queries are refused while an unused queue is being deleted.
      */
     default boolean countsAsUse() {
         return true;
@@ -31,7 +30,7 @@ sealed interface LeaderQuery<T> {
 
     byte typeCode();
 
-    /** Encodes the question for the leader of this epoch. */
+    /** Encodes the query for the leader of the given epoch. */
     default ByteBuffer encodeRequest(long incarnation, long epoch) {
         return ByteBuffer.allocate(17)
                 .put(typeCode())
@@ -44,7 +43,7 @@ sealed interface LeaderQuery<T> {
 
     T decodeResponse(ByteBuffer in);
 
-    /** The question of this number. */
+    /** Returns the query with the given type code. */
     static LeaderQuery<?> of(byte typeCode) {
         return switch (typeCode) {
             case 1 -> new Counts();
@@ -83,8 +82,7 @@ sealed interface LeaderQuery<T> {
     }
 
     /**
-     * Removes all ready messages and counts them. A repeated purge does no harm, but its answer counts only later
-     * messages.
+     * Removes all ready messages and counts them. Retrying a purge is safe, but the retry counts only newer messages.
      */
     record Purge() implements LeaderQuery<Long> {
         @Override
@@ -108,7 +106,7 @@ sealed interface LeaderQuery<T> {
         }
     }
 
-    /** Whether consumers wait for messages. The callback does not travel to another node. */
+    /** Queries whether consumers are waiting for messages. The callback is not sent to a remote leader. */
     record Demand(@Nullable Runnable onConsumersGone) implements LeaderQuery<QueueDemand> {
         @Override
         public QueueDemand execute(QueueLeader leader) {
@@ -140,7 +138,7 @@ sealed interface LeaderQuery<T> {
         }
     }
 
-    /** The figures that listings show. */
+    /** Fetches the statistics shown in listings. */
     record Statistics() implements LeaderQuery<QueueStatistics> {
         private static final int LONG_FIELD_COUNT = 19;
         private static final long NO_TIMESTAMP = Long.MIN_VALUE;

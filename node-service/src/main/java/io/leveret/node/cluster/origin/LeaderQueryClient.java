@@ -16,15 +16,15 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader of a queue, on this node or another, and repeats the question while there is no leader or no answer.
- * An auto-delete queue whose last consumer has left no longer answers. A client that declares it again therefore waits
- * until it is deleted and gets a new queue, as with RabbitMQ; otherwise the declaration would succeed and the next
+ * Sends queries to a queue's local or remote leader, and retries while there is no leader or no response. An
+ * auto-delete queue that has lost its last consumer refuses queries. A client that redeclares it therefore waits until
+ * it is deleted and then gets a new queue, as with RabbitMQ. Otherwise the declaration would succeed, and the next
  * command would not find the queue.
  *
- * <p>Owned by one executor. Bound: each client asks one question at a time, and each ends at its deadline.
+ * <p>Owned by one executor. Bound: one query per client at a time, each with a deadline.
  */
 final class LeaderQueryClient {
-    /** The pause before the second attempt. It doubles with each further one, up to the longest. */
+    /** Backoff before the first retry. It doubles with each further retry, up to the maximum. */
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -45,19 +45,19 @@ final class LeaderQueryClient {
         this.usageQueries = new UsageQueries(context, executor, requests, localUsage);
     }
 
-    /** The queries of leaders to all nodes, which share the link service. */
+    /** Returns the cluster-wide usage queries, which share this client's link service. */
     UsageQueries usageQueries() {
         return usageQueries;
     }
 
-    /** Any thread. The stage fails with {@link QueueUnavailableException} when there is no answer within the time. */
+    /** Sends a query, which fails with {@link QueueUnavailableException} on timeout. Thread-safe. */
     <T> CompletionStage<T> send(QueueRoute route, LeaderQuery<T> query, long timeoutNanos) {
         RetryingQuery<T> retryingQuery = new RetryingQuery<>(route, query, context.clock.nanoTime() + timeoutNanos);
         executor.run(retryingQuery::attempt);
         return retryingQuery.result;
     }
 
-    /** One question, until it has an answer. */
+    /** Retries one query until it completes. */
     private final class RetryingQuery<T> {
         private final QueueRoute route;
         private final LeaderQuery<T> query;
@@ -88,7 +88,7 @@ final class LeaderQueryClient {
                             }
                         });
             } else {
-                // A purge may wait behind publishes, and a repeated one would report the wrong count.
+                // A purge may be queued behind publishes, and a retry would report the wrong count.
                 boolean isPurge = query instanceof LeaderQuery.Purge;
                 sendRemote(
                         currentLeader.node(),
@@ -112,7 +112,7 @@ final class LeaderQueryClient {
 
         private void onRefused(String reason) {
             if (reason.endsWith(NOT_LEADER) || reason.endsWith(BEING_DELETED)) {
-                // The leader knows something that this node may hear of only half a second later, unless it asks.
+                // The leader has newer metadata, which could take half a second to arrive without an explicit catch-up.
                 context.catchUp();
                 scheduleRetry();
             } else {
@@ -149,7 +149,7 @@ final class LeaderQueryClient {
                 response.complete(query.execute(leadership.queue()));
             }
         };
-        // Not at once, even on the same loop: what others have told the leader before comes first.
+        // Always enqueue, even on the same loop, so that tasks already submitted to the leader run first.
         replica.executor().execute(query.countsAsUse() ? () -> replica.runAfterPublishes(respond) : respond);
         return response;
     }

@@ -3,23 +3,23 @@ package io.leveret.node.cluster.origin;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 
 /**
- * The session of a subscription with one leader of its queue. It ends with the leadership, with the link to the leader
- * or with the subscription. The deliveries of a session are numbered from 1. Called on the subscriber's executor; no
- * call waits. The leader's side calls {@link LeaderSessionListener}.
+ * A subscription's session with one leader of its queue. It ends when the leadership, the link to the leader or the
+ * subscription ends. Deliveries are numbered from 1 within a session. Methods are called on the subscriber's executor
+ * and never block. The leader responds through {@link LeaderSessionListener}.
  */
 interface LeaderSession {
-    /** Asks the leader to open the session. The listener is told opened, refused or notLeader. */
+    /** Requests that the leader open the session. The listener is notified of success, refusal or a wrong leader. */
     void open();
 
     /**
-     * Asks for the message ids of the deliveries. The leader tells those of all unsettled deliveries, then number 0,
-     * and from then on the id before each delivery.
+     * Requests the message ids of deliveries. The leader sends the ids of all unsettled deliveries, then number 0 as a
+     * terminator, and from then on each id ahead of its delivery.
      */
     void requestMessageIds();
 
     void settle(long from, long to, Settlement settlement);
 
-    /** Returns a delivery that did not reach the client. */
+    /** Returns a delivery that never reached the client to the queue. */
     void returnUndelivered(long number);
 
     void setMaxUnsettled(int maxUnsettled);
@@ -28,21 +28,20 @@ interface LeaderSession {
 
     void resume();
 
-    /** Asks for one message. The request number comes back with the answer. */
+    /** Requests one message. The response carries the same request id. */
     void get(long requestId);
 
     /**
-     * Stops further deliveries. Those up to the last one that was seen may still be settled. The leader takes the later ones
-     * back.
+     * Stops further deliveries. Those up to {@code lastSeen} may still be settled, and the leader requeues later ones.
      */
     void cancel(long lastSeen);
 
-    /** Ends the session. The leader requeues unsettled deliveries. */
+    /** Closes the session. The leader requeues unsettled deliveries. */
     void close();
 
-    /** Announces that the consumer is about to leave only because its node has no majority. */
+    /** Notifies the leader that the consumer is about to leave only because its node has lost the majority. */
     void reportInterruption();
 
-    /** Whether the leader is on another node, and must be told when the subscriber cannot take more. */
+    /** Whether the leader is on another node, and must therefore be paused explicitly when the subscriber is full. */
     boolean isRemote();
 }

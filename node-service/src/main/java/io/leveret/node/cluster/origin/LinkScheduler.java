@@ -9,20 +9,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shares the credit of one link between the consumers that wait for it. Each round resumes all that have little to send, and
- * the least recently served of the others. Rounds follow each other for as long as the link stays writable.
+ * Shares a link's credit fairly among the consumers that are waiting for it. Each round resumes all sparse consumers
+ * (those with little to send), plus the least recently served of the rest. Rounds repeat as long as the link stays
+ * writable.
  *
- * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round allows one
- * message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
+ * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round
+ * allows one message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
  *
- * <p>Thread-safe. Bound: one entry for each consumer.
+ * <p>Thread-safe. Bound: one entry per consumer.
  */
 final class LinkScheduler {
     /** A consumer that waits for credit. */
     interface Waiter {
         SerialExecutor executor();
 
-        /** Called on the executor. The waiter must send by the end of the batch, or compete with the later ones. */
+        /** Called on the waiter's executor. It must send before the batch ends, or compete with later waiters. */
         void onTurn();
     }
 
@@ -40,7 +41,7 @@ final class LinkScheduler {
         this.isWritable = isWritable;
     }
 
-    /** A place behind all earlier tickets. A consumer keeps its ticket until it has sent something. */
+    /** Returns a ticket that sorts after all earlier ones. A consumer keeps its ticket until it has sent something. */
     long newTicket() {
         return lastTicket.incrementAndGet();
     }
@@ -61,7 +62,7 @@ final class LinkScheduler {
         hasOverdraft = false;
     }
 
-    /** Starts the next turns, unless one is running or the link has no credit. */
+    /** Starts the next round, unless one is in progress or the link has no credit. */
     void resumeNext() {
         for (Waiter next : pollNext()) {
             next.executor().execute(() -> {

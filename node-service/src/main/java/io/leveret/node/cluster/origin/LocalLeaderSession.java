@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with a leader on this node. If subscriber and queue have the same executor, they call each other; otherwise
- * each passes the calls of a batch to the other's executor together.
+ * A session with a local leader. If the subscriber and the queue share an event loop, they call each other directly.
+ * Otherwise calls are handed over to the other executor in batches.
  */
 final class LocalLeaderSession implements LeaderSession, Subscriber {
     private final LocalReplica replica;
@@ -25,7 +25,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     private final SerialExecutor subscriberExecutor;
     private final SerialExecutor queueExecutor;
     private final boolean needsMessageIds;
-    /** Null before the opening and after the end. Used on the queue's executor only. */
+    /** Null before the session opens and after it closes. Accessed only on the queue's executor. */
     private @Nullable LeaderSubscription subscription;
 
     LocalLeaderSession(LocalReplica replica, long epoch, OriginSubscription origin) {
@@ -115,8 +115,8 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     /**
-     * Waits for tasks that others have given to the leader, also on the same loop. Another connection may just have
-     * closed, and its messages must be back in the queue.
+     * Runs after the tasks already queued for the leader, even on the same loop. Another connection may have just
+     * closed, and its messages must be requeued first.
      */
     @Override
     public void get(long requestId) {
@@ -160,7 +160,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
         return false;
     }
 
-    // ---- Subscriber, for the leader: it passes the deliveries of a batch to the subscriber's executor itself
+    // ---- Subscriber: the leader itself hands each batch of deliveries to the subscriber's executor
 
     @Override
     public SerialExecutor executor() {
@@ -183,7 +183,7 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
-    @SuppressWarnings("IllegalCatch") // an error of one connection must not break the queue, which calls this
+    @SuppressWarnings("IllegalCatch") // an error in one connection must not break the calling queue
     public void deliver(long number, Message message, boolean isRedelivered) {
         try {
             listener.onDelivery(this, number, message, isRedelivered);

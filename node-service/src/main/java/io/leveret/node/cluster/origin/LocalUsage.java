@@ -5,7 +5,7 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Tracks how the clients of this node use one queue, whether or not they reach its leader. Thread-safe. */
+/** Tracks how this node's clients use one queue, whether or not they can reach its leader. Thread-safe. */
 final class LocalUsage {
     private final NodeClock clock;
     private int consumerCount;
@@ -22,7 +22,7 @@ final class LocalUsage {
         consumerCount++;
     }
 
-    /** @param isInterrupted whether this node has disconnected the consumer, because it has no majority */
+    /** @param isInterrupted whether this node disconnected the consumer because it lost the majority */
     synchronized void removeConsumer(boolean isInterrupted) {
         wasInterrupted = isInterrupted;
         consumerCount--;
@@ -50,7 +50,8 @@ final class LocalUsage {
     /**
      * See {@link UsageSource#idleNanos}.
      *
-     * @param includeInterrupted whether a consumer that a pause has disconnected may still return
+     * @param includeInterrupted whether a consumer that was disconnected by a node pause still counts, because it may
+     *     return
      */
     synchronized long idleNanos(boolean includeInterrupted) {
         if (consumerCount > 0 || (wasInterrupted && includeInterrupted)) {

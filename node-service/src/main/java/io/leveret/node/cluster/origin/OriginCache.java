@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the state that is kept for each pair of a publisher and a queue, by evicting the oldest origins. The next publish of an
- * evicted pair opens a new origin. Thread-safe; it is locked when an origin opens, grows or closes, not for each message.
+ * Bounds the state kept per publisher and queue by evicting the oldest origins. The next publish after an eviction
+ * opens a new origin. Thread-safe. The lock is taken when an origin opens, grows or closes, not per message.
  */
 final class OriginCache {
     /**
-     * A full cache admits one in so many new origins. Publishers to a fanout use their origins in a cycle, so if it admitted all,
-     * each would be evicted just before its next use.
+     * A full cache admits only one in this many new origins. Publishers to a fanout cycle through their origins, so
+     * admitting all of them would evict each one just before its next use.
      */
     static final int ADMISSION_INTERVAL = 16;
 
@@ -27,7 +27,7 @@ final class OriginCache {
         /** Guarded by the cache. */
         private int chargedBytes;
 
-        /** Called on any thread while the cache is locked, so it may only submit a task. */
+        /** May be called from any thread, with the cache locked, so it must do no more than submit a task. */
         abstract void onEvicted();
     }
 
@@ -35,7 +35,7 @@ final class OriginCache {
         maxBytes = bytes;
     }
 
-    /** Adds an entry, or updates its size. @return false if it is not admitted, and must act as if evicted */
+    /** Adds an entry or updates its size. @return false if the entry is rejected, and must then behave as if evicted */
     synchronized boolean put(Entry entry, int bytes) {
         boolean isNew = !remove(entry);
         long limit = maxBytes.getAsLong();

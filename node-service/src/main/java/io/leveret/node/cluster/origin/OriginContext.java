@@ -9,13 +9,13 @@ import io.leveret.node.runtime.NodeClock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What the origins of all queues on this node share. Any thread. */
+/** State and services shared by the origins of all queues on this node. Thread-safe. */
 final class OriginContext {
     final MetadataStore store;
     final LocalReplicas replicas;
     final PeerTransport transport;
     final NodeClock clock;
-    /** How long a publish may wait for a leader and its answer. */
+    /** How long a publish may wait for a leader and its response. */
     final long publishDeadlineNanos;
 
     final OriginCache originCache = new OriginCache();
@@ -37,7 +37,7 @@ final class OriginContext {
         this.nodeNumbers = NodeNumbers.of(store.cluster());
     }
 
-    /** Makes this node apply soon what the cluster has agreed on. Without a majority that has no effect. */
+    /** Triggers an asynchronous catch-up with the committed metadata. Has no effect without a majority. */
     void catchUp() {
         store.clusterUpToDate();
     }
@@ -54,23 +54,22 @@ final class OriginContext {
         return nodeNumber(self());
     }
 
-    /** The number of a node, or {@link NodeNumbers#UNKNOWN}. */
+    /** Returns a node's number, or {@link NodeNumbers#UNKNOWN}. */
     int nodeNumber(NodeName node) {
         return nodeNumbers.number(node);
     }
 
-    /** The name of a node, or null for a number that the metadata does not know. */
+    /** Returns the name of the node with this number, or null if the number is not in the metadata. */
     @Nullable
     NodeName nodeName(int number) {
         return nodeNumbers.name(number);
     }
 
-    /** A channel number for a new origin, unique within this boot. */
+    /** Allocates a channel number for a new origin, unique within this boot. */
     long nextChannelNumber() {
         return channelCounter.incrementAndGet();
     }
 
-    /** The boot of this node's process. */
     long boot() {
         return store.boot();
     }

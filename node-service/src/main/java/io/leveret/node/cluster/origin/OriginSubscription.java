@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription at the node of its client. It outlives the leaders of its queue and has one {@link LeaderSession} with
- * each of them. Each session numbers its deliveries from 1; the subscriber sees one sequence of numbers over all
- * sessions. Deliveries of an earlier session can no longer be settled.
+ * A subscription on its client's node. It survives leader changes, and has one {@link LeaderSession} per leader. Each
+ * session numbers its deliveries from 1, while the subscriber sees a single sequence across all sessions. Deliveries
+ * from an earlier session can no longer be settled.
  *
  * <pre>
  * WAITING ──leader known──► OPENING ──opened──► OPEN
@@ -26,21 +26,21 @@ import org.jspecify.annotations.Nullable;
  *                                                └─ queue deleted, refused, closed, x-cancel-on-ha-failover ──► ENDED
  * </pre>
  *
- * Owned by the subscriber's executor. Bound: a channel has one unanswered get at a time.
+ * Owned by the subscriber's executor. Bound: one pending get per channel.
  */
 final class OriginSubscription implements Subscription, LeaderSessionListener {
     /** Connects subscriptions to leaders. Called on the subscriber's executor. */
     interface Owner {
-        /** The session ended, but the metadata still names its leader: connects again after a short pause. */
+        /** Reconnects after a short delay. Used when a session ends but the metadata shows the same leader. */
         void retry(OriginSubscription subscription);
 
-        /** A get waits for a leader: calls {@link #failPending} when the publish deadline has passed. */
+        /** Schedules {@link #failPending} for the publish deadline. Used when a get has to wait for a leader. */
         void awaitLeader(OriginSubscription subscription);
 
-        /** A consumer was cancelled or has ended. Called once, before its session is notified. */
+        /** Called once when a consumer is cancelled or closed, before its session is notified. */
         void onConsumerGone(@Nullable LeaderSession session);
 
-        /** The subscription ended. */
+        /** Deregisters a subscription that has ended. */
         void remove(OriginSubscription subscription);
     }
 
@@ -64,10 +64,10 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private State state = State.WAITING;
     private @Nullable LeaderSession session;
     private long sessionEpoch;
-    /** How many deliveries the subscriber has seen of earlier sessions. */
+    /** Number of deliveries that the subscriber received in earlier sessions. */
     private long deliveryOffset;
 
-    /** The same of all sessions. */
+    /** Number of deliveries received across all sessions. */
     private long lastDeliveryNumber;
 
     private long lastRequestId;
@@ -75,20 +75,17 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private boolean isPaused;
     private boolean isCancelled;
     private volatile boolean isConsumer;
-    /** The epoch of the last session that was opened; 0 before the first. */
+    /** Epoch of the most recently opened session, or 0 if none has been opened. */
     private volatile long openedEpoch;
 
     private boolean isBackpressured;
-    /**
-     * The message ids of unsettled deliveries, by the numbers that the subscriber sees. Those of earlier sessions are
-     * kept.
-     */
+    /** Message ids of unsettled deliveries, keyed by the subscriber's delivery number. Includes earlier sessions. */
     private @Nullable UnsettledDeliveries messageIds;
 
     private long lastNumberWithId;
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
-    /** @param sequenceNumber counts the subscriptions of this node to the queue, from 1 */
+    /** @param sequenceNumber sequence number among this node's subscriptions to the queue, starting at 1 */
     OriginSubscription(
             QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequenceNumber) {
         this.owner = owner;
@@ -121,12 +118,12 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return state == State.ENDED;
     }
 
-    /** Whether the subscription needs a session with the leader of that epoch. */
+    /** Whether the subscription needs a new session with the leader of the given epoch. */
     boolean needsSession(long epoch) {
         return state != State.ENDED && (session == null || sessionEpoch < epoch);
     }
 
-    /** The queue has no leader. */
+    /** Closes the current session, for example because the queue has no leader. */
     void disconnect() {
         dropSession(true);
     }
@@ -144,16 +141,17 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         newSession.open();
     }
 
-    /** The link of a session ended. */
+    /** Called when a session's link closes. */
     void onDisconnected(LeaderSession closedSession) {
         if (closedSession == session) {
             dropSession(false);
-            // The next link may have come up before this one was reported down: then no other event would connect.
+            // The next link may have come up before this one was reported down, so no other event would trigger a
+            // reconnect.
             owner.retry(this);
         }
     }
 
-    /** @param isReplaced the old leader may be alive, and must be told that the session ends */
+    /** @param isReplaced whether the old leader may still be alive, so that the session must be closed explicitly */
     private void dropSession(boolean isReplaced) {
         LeaderSession oldSession = session;
         if (oldSession == null) {
@@ -163,7 +161,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         session = null;
         deliveryOffset = lastDeliveryNumber;
         isBackpressured = false;
-        idRequest.complete(null); // only the old leader knew the missing ids
+        idRequest.complete(null); // only the old leader could have supplied the missing ids
         state = State.WAITING;
         if (isReplaced) {
             oldSession.close();
@@ -178,7 +176,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** The queue has no leader, and will have none in time: fails what waits for one. */
+    /** Fails the requests that are waiting for a leader, because none will be available in time. */
     void failPending(QueueUnavailableException error) {
         if (state == State.WAITING) {
             for (QueuedGet get = pendingGets.poll(); get != null; get = pendingGets.poll()) {
@@ -191,7 +189,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** The only node of an unmirrored queue is gone: cancels the consumer, because it would get nothing. */
+    /** Cancels the consumer because the only node of its unmirrored queue is down, so it would receive nothing. */
     void onQueueLost() {
         if (state != State.ENDED && openFuture.isDone()) {
             boolean shouldNotify = !isCancelled && !options.isPassive();
@@ -215,7 +213,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** Ends the subscription, and its session at both ends. */
+    /** Ends the subscription, and closes its session on both sides. */
     private void end() {
         stopConsuming();
         LeaderSession lastSession = session;
@@ -231,12 +229,15 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** Whether this is a consumer that has not been cancelled. Thread-safe. */
+    /** Whether this is a consumer that has not been cancelled. May be called from any thread. */
     boolean isConsumer() {
         return isConsumer;
     }
 
-    /** Whether this had a session with an earlier leader, and has none with the leader of this epoch yet. Thread-safe. */
+    /**
+     * Whether this subscription was open with an earlier leader, but not yet with this epoch's. May be called from any
+     * thread.
+     */
     boolean isResubscribing(long epoch) {
         long lastEpoch = openedEpoch;
         return lastEpoch != 0 && lastEpoch != epoch;
@@ -298,7 +299,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
         lastDeliveryNumber = deliveryOffset + number;
         if (isCancelled && !options.isNoAck()) {
-            // The leader has taken it back.
+            // The leader has already requeued this delivery.
             removeMessageIds(lastDeliveryNumber, lastDeliveryNumber);
             return;
         }
@@ -370,7 +371,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         }
     }
 
-    /** @return false when the get waits for a leader */
+    /** Requests one message. Returns false if the request has to wait for a leader. */
     boolean get(CompletableFuture<Long> result) {
         if (state == State.ENDED) {
             result.completeExceptionally(route.unavailableError());

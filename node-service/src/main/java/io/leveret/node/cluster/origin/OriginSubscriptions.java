@@ -19,20 +19,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All subscriptions of this node to one queue, and their sessions with its leader. Any thread may call; each
- * subscription belongs to the executor of its subscriber.
+ * Manages this node's subscriptions to one queue, and their sessions with its leader. Thread-safe. Each subscription is
+ * owned by its subscriber's executor.
  */
 final class OriginSubscriptions implements OriginSubscription.Owner {
-    /** The metadata that names the next leader is on its way, to this node or to the leader. */
+    /** Delay before reconnecting, so that the metadata with the new leader can reach this node or the leader. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** The metadata has just been applied, and the local replica is still being opened. */
+    /** Poll interval while the local replica is still opening after a metadata change. */
     private static final long REPLICA_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final QueueRoute route;
     private final OriginContext context;
     private final RemoteQueueService remoteService;
     private final LocalUsage usage;
-    /** Each new leader gets them in the order in which they were made: the first may be the single active consumer. */
+    /** Reconnected to each new leader in creation order, because the first may be the single active consumer. */
     private final Set<OriginSubscription> subscriptions =
             new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::sequenceNumber));
 
@@ -73,19 +73,17 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
         return subscriptions.isEmpty();
     }
 
-    /** Connects all subscriptions to the current leader. */
     void connect() {
         subscriptions.forEach(
                 subscription -> subscription.subscriber().executor().execute(() -> connect(subscription)));
     }
 
-    /** The queue is deleted. */
     void onQueueDeleted() {
         subscriptions.forEach(
                 subscription -> subscription.subscriber().executor().execute(subscription::onQueueDeleted));
     }
 
-    /** The only node that could lead the queue is gone. */
+    /** Called when the only node that could lead the queue has gone down. */
     void onQueueLost() {
         subscriptions.forEach(subscription -> subscription
                 .subscriber()
@@ -123,8 +121,8 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     /**
-     * A new leader may refuse one subscription and accept the next a moment later. So with a single active consumer, the others
-     * wait until this node's first consumer is back.
+     * Whether the subscription must wait until this node's first consumer has resubscribed. A new leader may refuse one
+     * subscription and accept the next a moment later, which would change the single active consumer.
      */
     private boolean mustWaitForFirstConsumer(OriginSubscription subscription, long epoch) {
         QueueDefinition definition = context.store.image().queue(route.name());

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer of another node at the leader of its queue: the leader's end of a {@link RemoteLeaderSession}. Deliveries
- * stop while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
+ * Represents a remote consumer at its queue's leader: the leader's end of a {@link RemoteLeaderSession}. Deliveries
+ * pause while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
  */
 final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
-    /** A consumer that wants no more than this for each turn goes before the others. */
+    /** A consumer that needs no more than this many bytes per turn is sparse, and is scheduled first. */
     private static final long MAX_SPARSE_BYTES = 64 << 10;
 
     private final LocalReplica replica;
@@ -37,11 +37,11 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private boolean isPaused;
     private boolean isWaitingForCredit;
     private boolean isWaitingAsSparse;
-    /** Whether this consumer has sent nothing since its turn, and so may use the scheduler's overdraft. */
+    /** Whether this consumer has sent nothing since its turn started, and so may use the scheduler's overdraft. */
     private boolean mayOverdraw;
 
     private long ticket;
-    /** The bytes that were sent with the current ticket. */
+    /** Bytes sent with the current ticket. */
     private long sentBytes;
 
     PeerConsumer(
@@ -62,7 +62,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         this.needsMessageIds = subscribeRequest.needsMessageIds();
     }
 
-    /** Subscribes at the leader and answers the other node. @return whether the consumer is open now */
+    /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
     boolean open() {
         Leadership leadership = replica.leadership(epoch);
         if (leadership == null) {
@@ -80,8 +80,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     /**
-     * Reads a frame of the origin, on the link's executor. The returned task runs on the queue's executor. It
-     * does nothing if the consumer was closed meanwhile.
+     * Decodes a frame from the origin, on the link's executor. The returned task must run on the queue's executor, and
+     * does nothing if the consumer has been closed by then.
      */
     Runnable decodeFrame(byte type, ByteBuffer in) {
         switch (type) {
@@ -161,7 +161,10 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         scheduler.enqueue(this, isSparse, ticket);
     }
 
-    /** Whether the queue has few bytes ready, or this consumer has taken few since its last wait and the next message is small. */
+    /**
+     * Whether the queue has few bytes ready, or little was sent since the last wait and the average ready message is
+     * small.
+     */
     private boolean isSparse() {
         Leadership leadership = replica.leadership(epoch);
         long readyBytes = leadership == null ? 0 : leadership.queue().readyBytes();
@@ -184,7 +187,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         }
     }
 
-    /** The session ended: the leader requeues unsettled deliveries. */
+    /** Closes the subscription. The leader requeues unsettled deliveries. */
     void close() {
         LeaderSubscription current = subscription;
         subscription = null;
@@ -193,7 +196,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         }
     }
 
-    /** The link ended. If the other node lives, its subscription comes back over the next link. */
+    /** Called when the link closes. If the remote node is still alive, it resubscribes over the next link. */
     void onLinkLost() {
         LeaderSubscription current = subscription;
         Leadership leadership = replica.leadership(epoch);
@@ -215,8 +218,9 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     /**
-     * Also registers with the scheduler when the link is full. {@link Subscriber} requires a resume after every false, and this call
-     * is the only sign that the queue has a message for this consumer. Only the queue's executor calls it.
+     * Also registers with the scheduler if the link is full. {@link Subscriber} requires a resume after each false
+     * result, and this call is the only signal that the queue has a message for this consumer. Called only on the
+     * queue's executor.
      */
     @Override
     public boolean isWritable() {

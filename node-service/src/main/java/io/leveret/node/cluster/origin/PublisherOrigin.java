@@ -23,36 +23,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishes of one channel to one queue: an {@link OriginCore} with a clock and a connection to the leader, which
- * may be on the same executor, on another one, or on another node. Owned by the channel's executor.
+ * Sends one channel's publishes to one queue. Wraps an {@link OriginCore} with a clock and a connection to the leader,
+ * which may be on the same executor, another executor or another node. Owned by the channel's executor.
  *
- * <p>An origin that the {@link OriginCache} evicts closes when it is idle, which frees its state on all replicas, too. To the leader
- * this is the end of a channel. Origins of dead letters are not cached, because they are needed to report settled ones.
+ * <p>An origin evicted from the {@link OriginCache} closes once it is idle, which also frees its state on all replicas.
+ * The leader sees this as a channel close. Dead-letter origins bypass the cache, because they must stay open to report
+ * settled dead letters.
  */
 final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
-    /** The objects of an idle origin, here and at its leader, according to a class histogram. */
+    /** Heap usage of an idle origin on this node and at its leader, measured with a class histogram. */
     private static final int BASE_BYTES = 760;
-    /** One slot in the rings of the origin and the dedupe table, which never shrink. */
+    /** Heap usage of one slot in the ring buffers of the origin and the dedupe table, which never shrink. */
     private static final int SLOT_BYTES = 52;
     /** How often the publish deadline is checked. */
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The first pause after a refusal: the metadata that names the leader is on its way, here or there. */
+    /** Initial backoff after a refusal, so that the metadata with the new leader can reach both nodes. */
     private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /**
-     * The longest pause. A leader that moves or is paused refuses for longer, and each try sends all unanswered
-     * publishes.
+     * Maximum backoff. A moving or paused leader refuses for a while, and each retry resends all unconfirmed publishes.
      */
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(320);
 
-    /** The origins of one queue. Called on the executor of the origin. */
+    /** Manages the origins of one queue. Called on the origin's executor. */
     interface Owner {
-        /** The queue's leader has not responded to this origin for a tick. */
+        /** Called when the leader has not responded to this origin for a whole tick. */
         void onStalled();
 
-        /** Further publishes need a new origin. */
+        /** Called when the origin closes. Further publishes need a new origin. */
         void onClosed(PublisherOrigin origin);
 
-        /** The origin has nothing left to do. Called once. */
+        /** Called once, when the origin has no work left. */
         void onFinished(PublisherOrigin origin);
     }
 
@@ -100,7 +100,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         return channel;
     }
 
-    /** Whether no publish waits for an answer, and the leader knows that the channel is closed or need not know. */
+    /** Whether no publish is pending, and the leader has either been notified of the close or does not need to be. */
     boolean isFinished() {
         return isFinished;
     }
@@ -162,7 +162,6 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         }
     }
 
-    /** The leader is on this node. */
     void connectLocal(LocalReplica leaderReplica, int localNodeNumber, long epoch) {
         replica = leaderReplica;
         outbox = null;
@@ -170,7 +169,6 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.updateLeader(localNodeNumber, epoch, 0);
     }
 
-    /** The leader is at the other end of a link. */
     void connectRemote(PeerLink link, int leaderNodeNumber, long epoch) {
         replica = null;
         outbox = link.outbox(executor);
@@ -178,14 +176,14 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         core.updateLeader(leaderNodeNumber, epoch, link.number());
     }
 
-    /** No leader can be reached: publishes wait. */
+    /** Disconnects from the leader. Publishes are retained until a leader is reachable. */
     void disconnect() {
         replica = null;
         outbox = null;
         core.updateLeader(ReplicaSet.NO_NODE, 0, 0);
     }
 
-    /** No leader will come soon: refuses all waiting publishes. Dead letters go on waiting. */
+    /** Nacks all pending publishes, because no leader is expected soon. Dead letters keep waiting. */
     void nackAll() {
         disconnect();
         if (publisher.deadLetterSource() != null) {
@@ -200,7 +198,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         if (message instanceof OriginMessage.PublishResult) {
             hasResponseSinceTick = true;
             if (isEvicted && !isClosed && core.pendingCount() == 0) {
-                // Not now, because a local leader may be responding from within a call of the core.
+                // Deferred, because a local leader may be responding from within a call into the core.
                 executor.execute(this::closeIfEvicted);
             }
             backoffNanos = INITIAL_BACKOFF_NANOS;
@@ -234,7 +232,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         }
     }
 
-    /** Forgets the local replica, too, because a channel may keep this object for as long as it lives. */
+    /** Also drops the reference to the local replica, because a channel may retain this object until it closes. */
     void onQueueDeleted() {
         replica = null;
         outbox = null;

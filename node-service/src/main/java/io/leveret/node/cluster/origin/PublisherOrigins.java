@@ -14,20 +14,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The origins of all channels of this node that publish to one queue, and their connections to its leader. Any thread
- * may call; each origin belongs to the executor of its publisher.
+ * Manages the origins of all local channels that publish to one queue, and connects them to its leader. Thread-safe.
+ * Each origin is owned by its publisher's executor.
  */
 final class PublisherOrigins implements PublisherOrigin.Owner {
-    /** The metadata has just been applied, and the local replica is still being opened. */
+    /** Poll interval while the local replica is still opening after a metadata change. */
     private static final long REPLICA_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final QueueRoute route;
     private final OriginContext context;
     private final ConcurrentHashMap<Publisher, PublisherOrigin> byPublisher = new ConcurrentHashMap<>();
-    /** Also the origins of closed channels whose publishes are not answered yet. */
+    /** Includes the origins of closed channels that still have pending publishes. */
     private final ConcurrentHashMap<Long, PublisherOrigin> byChannel = new ConcurrentHashMap<>();
 
-    /** From a tick without a response until the next response, leader or link. */
+    /** Set after a tick without a response. Cleared by the next response, leader change or link change. */
     private volatile boolean isLeaderUnresponsive;
 
     PublisherOrigins(QueueRoute route, OriginContext context) {
@@ -108,13 +108,11 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         return byChannel.isEmpty();
     }
 
-    /** Connects all origins to the current leader. */
     void connect() {
         isLeaderUnresponsive = false;
         byChannel.values().forEach(origin -> origin.executor().execute(() -> connect(origin)));
     }
 
-    /** The queue is deleted. */
     void onQueueDeleted() {
         byChannel.values().forEach(origin -> origin.executor().execute(origin::onQueueDeleted));
     }
@@ -152,7 +150,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    /** A leader answers a channel of this node. @param callerExecutor the calling executor */
+    /** Routes a leader's response to the origin of a local channel. @param callerExecutor the calling executor */
     void onLeaderMessage(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         if (isLeaderUnresponsive && message instanceof OriginMessage.PublishResult) {
             isLeaderUnresponsive = false;

@@ -6,15 +6,15 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 
 /**
- * Where the clients of this node find one life of a queue, as the applied metadata says. The thread that applies
- * metadata changes it; any thread reads it.
+ * Tracks the leader of one queue incarnation according to the applied metadata. Written by the metadata apply thread,
+ * and may be read from any thread.
  */
 final class QueueRoute {
     private final QueueName name;
     private final long incarnation;
     private final boolean isDurable;
     private volatile LeaderAndEpoch leader;
-    /** The last known leader, or else the first replica: errors name it. */
+    /** The node named in error messages: the last known leader, or else the first replica. */
     private volatile NodeName homeNode;
 
     private volatile boolean isDeleted;
@@ -52,7 +52,7 @@ final class QueueRoute {
         return isDeleted;
     }
 
-    /** Takes a newer placement. @return whether origins must connect again */
+    /** Applies a placement unless it is outdated. Returns whether origins must reconnect. */
     boolean update(QueuePlacement placement) {
         LeaderAndEpoch previous = leader;
         LeaderAndEpoch current = LeaderAndEpoch.of(placement);
@@ -68,7 +68,7 @@ final class QueueRoute {
         isDeleted = true;
     }
 
-    /** The error for a client that needs the leader while there is none. */
+    /** Returns the error for a client that needs the leader while there is none. */
     QueueUnavailableException unavailableError() {
         return isDeleted
                 ? deletedError()
@@ -76,7 +76,7 @@ final class QueueRoute {
                         + "queue " + name + " is down or inaccessible");
     }
 
-    /** The error for a client whose queue was deleted. */
+    /** Returns the error for a client whose queue has been deleted. */
     QueueUnavailableException deletedError() {
         return new QueueUnavailableException("no queue " + name);
     }

@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * The layout of frames between origins and leaders on different nodes: {@code type u8, session i64, rest}. For
- * consumers the session is the number that the subscriber's node gave to the {@link LeaderSession}; for publishes and
- * their answers it is the incarnation of the queue.
+ * Encodes the frames between origins and remote leaders as {@code type u8, session i64, rest}. For consumers, the
+ * session field is the id that the subscriber's node assigned to the {@link LeaderSession}. For publishes and their
+ * responses, it is the queue's incarnation.
  */
 final class RemoteFrame {
     static final byte SUBSCRIBE = 1;
@@ -24,9 +24,9 @@ final class RemoteFrame {
     static final byte GET = 6;
     static final byte CANCEL = 7;
     static final byte CLOSE = 8;
-    /** An {@link io.leveret.node.cluster.replication.core.OriginMessage} to a leader. */
+    /** Carries an {@link io.leveret.node.cluster.replication.core.OriginMessage} to a leader. */
     static final byte TO_LEADER = 9;
-    /** Asks for the message ids of the deliveries. */
+    /** Requests the message ids of deliveries. */
     static final byte REQUEST_MESSAGE_IDS = 10;
 
     static final byte LIMIT = 11;
@@ -39,9 +39,9 @@ final class RemoteFrame {
     static final byte DELIVER = 36;
     static final byte CANCELLED = 37;
     static final byte GET_RESULT = 38;
-    /** An {@link io.leveret.node.cluster.replication.core.OriginMessage} to an origin. */
+    /** Carries an {@link io.leveret.node.cluster.replication.core.OriginMessage} to an origin. */
     static final byte TO_ORIGIN = 39;
-    /** The message id of a delivery; number 0: the ids of all earlier deliveries have been sent. */
+    /** Carries a delivery's message id. Number 0 means that the ids of all earlier deliveries have been sent. */
     static final byte MESSAGE_ID = 40;
 
     static final int HEAD_BYTES = 9;
@@ -103,8 +103,8 @@ final class RemoteFrame {
     }
 
     /**
-     * Contains the options that the leader uses. Of the arguments that is only x-priority: the origin itself handles a
-     * change of the leader.
+     * Encodes the options that the leader needs. The only argument sent is x-priority, as the origin handles leader
+     * changes.
      */
     static ByteBuffer subscribe(
             long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
@@ -126,9 +126,9 @@ final class RemoteFrame {
     }
 
     /**
-     * The content of a subscribe frame.
+     * A decoded subscribe frame.
      *
-     * @param needsMessageIds whether the subscriber asks for the message ids of its deliveries
+     * @param needsMessageIds whether the subscriber needs the message ids of its deliveries
      */
     record SubscribeRequest(SubscriptionOptions options, boolean needsMessageIds) {}
 
@@ -152,13 +152,13 @@ final class RemoteFrame {
                 .flip();
     }
 
-    /** The head of a frame whose message follows as two more parts: its properties, then its body. */
+    /** Encodes the head of a delivery frame. The message's properties and body follow in two separate buffers. */
     static ByteBuffer deliverHead(long sessionId, long number, Message message, boolean isRedelivered) {
         ByteBuffer out = allocateFrame(DELIVER, sessionId, 8 + maxMessageHeadBytes(message));
         return putMessageHead(out.putLong(number), message, isRedelivered).flip();
     }
 
-    /** {@code number i64, key: text}, then a message: its head here, its properties and its body as two more parts. */
+    /** Encodes {@code number i64, key: text} and the message head. Properties and body follow separately. */
     static ByteBuffer replyHead(ReplyAddress to, Message message) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(8 + 2 + key.length + maxMessageHeadBytes(message));
@@ -166,14 +166,14 @@ final class RemoteFrame {
                 .flip();
     }
 
-    /** {@code number i64, key: text}: asks whether a channel is still open for replies. */
+    /** Encodes a query for whether a channel is still open for replies: {@code number i64, key: text}. */
     static ByteBuffer replyChannelQuery(ReplyAddress to) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
         return text(ByteBuffer.allocate(8 + 2 + key.length).putLong(to.number()), key)
                 .flip();
     }
 
-    /** Reads the address at the start of a reply or a reply question. */
+    /** Reads the address at the start of a reply or a reply channel query. */
     static ReplyAddress readReplyAddress(int node, ByteBuffer in) {
         long number = in.getLong();
         return new ReplyAddress(node, number, text(in));
@@ -190,7 +190,7 @@ final class RemoteFrame {
         return out.putInt(message.header().length);
     }
 
-    /** A message and its flag: redelivered, or sent again. */
+    /** A decoded message with its flag, which means redelivered or resent. */
     record DecodedMessage(Message message, boolean isFlagged) {}
 
     /** Reads the message that makes up the rest of a frame. */

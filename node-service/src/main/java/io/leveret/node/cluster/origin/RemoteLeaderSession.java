@@ -9,9 +9,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/**
- * A session with a leader on another node, over one link. It ends with the link. Owned by the subscriber's executor.
- */
+/** A session with a remote leader over one link. It ends when the link closes. Owned by the subscriber's executor. */
 final class RemoteLeaderSession implements LeaderSession {
     private final PeerLink link;
     private final PeerOutbox outbox;
@@ -21,7 +19,7 @@ final class RemoteLeaderSession implements LeaderSession {
     private final OriginSubscription subscription;
     private final Consumer<RemoteLeaderSession> onClosed;
 
-    /** @param sessionId names this session on the link; this node never uses it twice */
+    /** @param sessionId identifies this session on the link; never reused by this node */
     RemoteLeaderSession(
             PeerLink link,
             long sessionId,
@@ -54,7 +52,7 @@ final class RemoteLeaderSession implements LeaderSession {
         return subscription;
     }
 
-    /** The link ended, and the session with it. */
+    /** Called when the link closes, which also ends the session. */
     void onDisconnected() {
         subscription.onDisconnected(this);
     }

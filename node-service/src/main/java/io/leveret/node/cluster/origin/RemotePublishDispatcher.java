@@ -9,16 +9,17 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Passes the messages of origins on other nodes to their leaders, and bounds those that wait for admission. Normally the
- * origins' windows do that, and link credit returns immediately so that other queues continue. But a resend or an older
- * release brings a copy of the body for each queue, so beyond {@link #MAX_WAITING_BYTES} the credit is withheld.
+ * Dispatches messages from remote origins to local leaders, and bounds those that are waiting for admission. Normally
+ * the origins' windows provide that bound, and link credit is returned immediately so that other queues can proceed. A
+ * resend or an older release, however, sends a separate copy of the body for each queue, so credit is withheld beyond
+ * {@link #MAX_WAITING_BYTES}.
  *
- * <p>Thread-safe. Bound: {@link #MAX_WAITING_BYTES}, and the client window of each link.
+ * <p>Thread-safe. Bound: {@link #MAX_WAITING_BYTES}, plus the client window of each link.
  */
 final class RemotePublishDispatcher {
     static final long MAX_WAITING_BYTES = HeapBudget.REMOTE_PUBLISHES.bytes();
 
-    /** The memory of a decoded message, besides its bytes. */
+    /** Heap overhead of a decoded message, in addition to its payload. */
     private static final int OVERHEAD_BYTES = 256;
 
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -27,7 +28,7 @@ final class RemotePublishDispatcher {
     void dispatch(PeerLink link, int creditBytes, LocalReplica replica, OriginMessage.ToLeader message) {
         SerialExecutor executor = replica.executor();
         Runnable task = () -> {
-            // An error of the queue is contained here, so the credit still returns.
+            // The executor catches the queue's exceptions, so the credit is always returned.
             executor.run(() -> replica.onOriginMessage(message));
             releaseCredit(link, creditBytes, replica);
         };

@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects publishers and consumers with leaders on other nodes. It passes each frame from the link's executor to the
- * executor of its receiver, in order, and gives the link its credit back when the receiver has handled the frame.
- * Sessions of consumers end with their link.
+ * Connects publishers and consumers to leaders on other nodes. Hands each frame from the link's executor to the
+ * receiver's executor, in order, and returns the link credit once the frame has been handled. Consumer sessions end
+ * when their link closes.
  */
 final class RemoteQueueService implements PeerService, PeerListener {
     private static final byte FIRST_LEADER_FRAME_TYPE = 32;
@@ -32,21 +32,21 @@ final class RemoteQueueService implements PeerService, PeerListener {
     private final OriginSink localOrigins;
     private final RemotePublishDispatcher publishDispatcher = new RemotePublishDispatcher();
     private final AtomicLong sessionIdCounter = new AtomicLong();
-    /** The sessions of this node's subscriptions with leaders on other nodes. */
+    /** Sessions of local subscriptions with remote leaders. */
     private final ConcurrentHashMap<Long, RemoteLeaderSession> sessions = new ConcurrentHashMap<>();
 
-    /** The consumers of other nodes at leaders on this node. */
+    /** Remote consumers of locally led queues. */
     private final ConcurrentHashMap<ConsumerKey, PeerConsumer> consumers = new ConcurrentHashMap<>();
-    /** By link number. */
+    /** Keyed by link number. */
     private final ConcurrentHashMap<Long, LinkScheduler> schedulers = new ConcurrentHashMap<>();
 
-    /** @param localOrigins takes the answers of leaders on other nodes to channels of this node */
+    /** @param localOrigins receives remote leaders' responses to local channels */
     RemoteQueueService(OriginContext context, OriginSink localOrigins) {
         this.context = context;
         this.localOrigins = localOrigins;
     }
 
-    /** Makes the session of a subscription with a leader on another node. Called on the subscriber's executor. */
+    /** Creates a subscription's session with a remote leader. Called on the subscriber's executor. */
     RemoteLeaderSession createSession(PeerLink link, long incarnation, long epoch, OriginSubscription subscription) {
         RemoteLeaderSession session = new RemoteLeaderSession(
                 link, sessionIdCounter.incrementAndGet(), incarnation, epoch, subscription, this::removeSession);
@@ -124,7 +124,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    /** A publisher of another node publishes, or opens or closes its session. */
+    /** Handles a remote publisher's request to publish, or to open or close its session. */
     private void onOriginMessage(PeerLink link, int creditBytes, long incarnation, OriginMessage.ToLeader message) {
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
@@ -140,8 +140,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     /**
-     * Sends the answer of a leader to a channel of another node. Called on the queue's executor. If the answer is lost,
-     * the channel opens a new session and gets it again.
+     * Sends a leader's response to a remote channel. Called on the queue's executor. If the response is lost, the
+     * channel opens a new session and receives it again.
      */
     void sendToOrigin(NodeName node, long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
         PeerLink link = context.transport.link(node);
@@ -182,8 +182,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     /**
-     * Passes a delivery on. Its credit returns only when the send backlog of this node has capacity, which bounds what arrives
-     * before a leader is told to pause. A client that blocks this moves its backlog to disk, or is disconnected within seconds.
+     * Dispatches a delivery. Its credit is returned only once this node's send backlog has capacity, which bounds the
+     * data that arrives before a leader is paused. A client that fills the backlog has it spooled to disk, or is
+     * disconnected within seconds.
      */
     private void deliver(PeerLink link, int creditBytes, SerialExecutor targetExecutor, Runnable task) {
         runOn(link, targetExecutor, () -> {
@@ -206,7 +207,10 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    /** Runs the task on an executor, then gives the credit for its frame back. @param targetExecutor null: there is no receiver */
+    /**
+     * Runs the task on the executor, then returns the frame's credit. @param targetExecutor null if there is no
+     * receiver
+     */
     private static void runAndReleaseCredit(
             PeerLink link, int creditBytes, @Nullable SerialExecutor targetExecutor, Runnable task) {
         if (targetExecutor == null) {
@@ -220,8 +224,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
     }
 
     /**
-     * Reads a frame of a leader. It is read now, on the link's executor, where a broken frame closes the link; the
-     * returned task runs on the subscriber's executor.
+     * Decodes a frame from a leader. Decoding happens on the link's executor, where a malformed frame closes the link.
+     * The returned task runs on the subscriber's executor.
      */
     private Runnable decodeLeaderFrame(@Nullable RemoteLeaderSession session, byte type, ByteBuffer in) {
         if (session == null) {

@@ -5,8 +5,8 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that this process has just resumed from a stall, so that requests of clients may still be unread in its sockets.
- * Thread-safe. It ends with its executor.
+ * Detects that this process has just resumed from a stall, so client requests may still be unread in its sockets. Runs
+ * until its executor shuts down. Thread-safe.
  */
 final class StallDetector {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

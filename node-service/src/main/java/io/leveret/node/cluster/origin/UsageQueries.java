@@ -25,19 +25,19 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks every live data node how its clients use a queue, and responds to such queries. Nothing is known of the clients of a
- * node that has gone down or restarted, so that moment counts as a use of every queue.
+ * Queries every live data node for its clients' use of a queue, and serves such queries. When a node goes down or
+ * restarts, its clients' usage is unknown, so that moment counts as a use of every queue.
  *
- * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of {@link #MAX_QUERIES_PER_ROUND}
- * queries is in flight, however many queues expire while a node is silent.
+ * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of
+ * {@link #MAX_QUERIES_PER_ROUND} queries in flight, no matter how many queues expire while a node is unresponsive.
  */
 final class UsageQueries implements UsageSource, MajorityListener {
-    /** The kind of the request, among those of {@link LeaderQuery}. */
+    /** The request's type code, which must differ from those of {@link LeaderQuery}. */
     static final byte TYPE_CODE = 5;
 
     private static final int MAX_QUERIES_PER_ROUND = 4096;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** How long a responsive node of an older release gets to subscribe its consumers again. */
+    /** Time allowed for a responsive node of an older release to resubscribe its consumers. */
     private static final long RESUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Query(long incarnation, CompletableFuture<Long> result) {}
@@ -55,7 +55,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
     /** When this node last regained its majority; null while it has none. */
     private volatile @Nullable Long resumedNanos;
 
-    /** @param localUsage by incarnation; null for a queue that this node does not know */
+    /** @param localUsage looks up a queue's usage by incarnation; returns null for an unknown queue */
     UsageQueries(
             OriginContext context,
             SerialExecutor executor,
@@ -150,7 +150,10 @@ final class UsageQueries implements UsageSource, MajorityListener {
         });
     }
 
-    /** An older release cannot be asked. If it responds twice, some time apart, the leader has seen its consumers by then. */
+    /**
+     * Fallback for an older release, which cannot be queried. If it responds to two pings some time apart, its
+     * consumers have reached the leader by then.
+     */
     private CompletionStage<Void> awaitResubscription(NodeName node, long[] idleNanos) {
         CompletableFuture<Boolean> isResponsive = new CompletableFuture<>();
         ping(node)
@@ -164,7 +167,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         });
     }
 
-    /** Every release refuses a question about incarnation 0. */
+    /** Probes a node with a query for incarnation 0, which every release refuses. */
     private CompletionStage<Boolean> ping(NodeName node) {
         return requests.request(node, new LeaderQuery.Statistics().encodeRequest(0, 0), TIMEOUT_NANOS)
                 .thenApply(PeerResponse.Refused.class::isInstance);
@@ -186,7 +189,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         startRound();
     }
 
-    /** Responds to another node's query, whose kind has been read. */
+    /** Responds to another node's query. The type code has already been read. */
     ByteBuffer respond(ByteBuffer request) {
         ByteBuffer response = ByteBuffer.allocate(request.remaining());
         while (request.hasRemaining()) {
@@ -196,7 +199,10 @@ final class UsageQueries implements UsageSource, MajorityListener {
         return response.flip();
     }
 
-    /** A paused node has closed the connections of its clients, and a resumed one may not have read them yet. */
+    /**
+     * Returns the local idle time. It is unknown on a paused node, which has closed its client connections, and right
+     * after a stall, when requests may still be unread.
+     */
     private long localIdleNanos(long incarnation) {
         LocalUsage usage = localUsage.apply(incarnation);
         Long resumed = resumedNanos;

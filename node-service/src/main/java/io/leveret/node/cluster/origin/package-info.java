@@ -1,4 +1,4 @@
-/** Publishers and consumers of this node's clients, connected to the leaders of their queues on any node. */
+/** Connects this node's publishers and consumers to the leaders of their queues, on any node. */
 @NullMarked
 package io.leveret.node.cluster.origin;
 

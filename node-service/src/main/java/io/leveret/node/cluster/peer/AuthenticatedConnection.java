@@ -4,8 +4,8 @@ import io.leveret.model.NodeName;
 import io.netty.channel.Channel;
 
 /**
- * A connection whose two sides have proved the cluster secret to each other.
+ * A connection on which both sides have proved that they have the cluster secret.
  *
- * @param boot of the peer's process
+ * @param boot the boot of the peer's process
  */
 record AuthenticatedConnection(Channel channel, PeerFrameDecoder decoder, NodeName peer, long boot) {}

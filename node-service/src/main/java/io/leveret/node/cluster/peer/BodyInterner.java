@@ -24,7 +24,7 @@ final class BodyInterner {
         }
     }
 
-    /** Returns a recent array with the buffer's remaining bytes, or else a copy of them. The position does not change. */
+    /** Returns a cached array equal to the buffer's remaining bytes, or else a new copy. The position is unchanged. */
     byte[] intern(ByteBuffer bytes) {
         int length = bytes.remaining();
         for (int i = 0; i < SLOTS && length >= MIN_BYTES; i++) {

@@ -7,15 +7,16 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames of a link that wait for the peer's credit: one queue for each class of traffic, served in the order of
- * {@link TrafficClass}. Owned by the link's executor, except {@link #charge} and {@link #isFull}. Bound: {@link #exceedsLimit}.
+ * Queues a link's frames until the peer grants credit. There is one queue per traffic class, served in the order of
+ * {@link TrafficClass}. Owned by the link's executor, except for {@link #charge} and {@link #isFull}. Bound:
+ * {@link #exceedsLimit}.
  */
 final class CreditQueues {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
-    /** The set of all classes, as {@link #fullMask} returns it. */
+    /** Bit mask of all traffic classes, in the format of {@link #fullMask}. */
     static final int ALL_CLASSES = (1 << TrafficClass.COUNT) - 1;
 
-    /** A leader may get a message of the maximum size from each of three nodes, and smaller ones beside them. */
+    /** A leader may receive a maximum-size message from each of three nodes, plus smaller ones. */
     private static final int MAX_OVERSIZED_MESSAGES = 4;
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no generic arrays
@@ -23,7 +24,7 @@ final class CreditQueues {
 
     private final long[] inFlightBytes = new long[TrafficClass.COUNT];
 
-    /** Payload bytes from the moment they enter an outbox until their credit returns. */
+    /** Payload bytes per class, counted from when they enter an outbox until their credit is returned. */
     private final AtomicLongArray chargedBytes = new AtomicLongArray(TrafficClass.COUNT);
 
     private final AtomicInteger filledMask = new AtomicInteger();
@@ -43,18 +44,21 @@ final class CreditQueues {
         }
     }
 
-    /** The classes that a charge has filled since the last call. Credit may have returned before the owner saw them full. */
+    /**
+     * Returns and clears the mask of classes that became full since the last call. Credit may have returned before the
+     * owner noticed.
+     */
     int takeFilledMask() {
         return filledMask.getAndSet(0);
     }
 
-    /** Whether senders that can wait must wait. Backfill also waits for live traffic. */
+    /** Whether senders that support back-pressure must wait. Backfill also waits while live traffic is full. */
     boolean isFull(TrafficClass trafficClass) {
         return chargedBytes.get(trafficClass.ordinal()) >= trafficClass.windowBytes
                 || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
     }
 
-    /** The classes that are full, a bit for each. */
+    /** Returns a bit mask of the classes that are full. */
     int fullMask() {
         int mask = 0;
         for (TrafficClass each : CLASSES) {
@@ -69,7 +73,7 @@ final class CreditQueues {
         queue.add(segment);
     }
 
-    /** A body counts once for adjacent segments. */
+    /** Returns the memory that a segment retains. A body shared with the adjacent segment is counted only once. */
     private static long retainedBytes(Segment segment, @Nullable Segment neighbour) {
         byte[] body = segment.body();
         boolean isCounted = neighbour != null && neighbour.body() == body;
@@ -77,9 +81,9 @@ final class CreditQueues {
     }
 
     /**
-     * Passes on what credit allows.
+     * Writes as many segments as the credit allows.
      *
-     * @param writer returns the size of the shared body if it had to send that too, else 0
+     * @param writer returns the size of the shared body if it had to send that too, otherwise 0
      */
     void send(ToIntFunction<Segment> writer) {
         for (TrafficClass each : CLASSES) {
@@ -96,7 +100,7 @@ final class CreditQueues {
         }
     }
 
-    /** The peer gives credit back. @return false for more than is in use */
+    /** Applies credit returned by the peer. Returns false if it is invalid or exceeds the bytes in flight. */
     boolean release(int classIndex, long bytes) {
         if (classIndex < 0 || classIndex >= TrafficClass.COUNT || bytes < 0 || bytes > inFlightBytes[classIndex]) {
             return false;
@@ -110,7 +114,7 @@ final class CreditQueues {
         return waitingBytes;
     }
 
-    /** Whether more waits than may. A few messages may each be as large as the bound. */
+    /** Whether the backlog exceeds the limit, allowing for a few messages that are each as large as the limit. */
     boolean exceedsLimit(long maxBytes) {
         if (waitingBytes <= maxBytes) {
             return false;
@@ -129,7 +133,7 @@ final class CreditQueues {
         return largest;
     }
 
-    /** The link has ended. */
+    /** Releases all queued segments. Called when the link closes. */
     void clear() {
         for (ArrayDeque<Segment> queue : queues) {
             queue.forEach(segment -> segment.bytes().release());

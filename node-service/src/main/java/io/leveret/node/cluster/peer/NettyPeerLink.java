@@ -24,56 +24,56 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A link, which one authenticated connection after the other carries:
+ * A link that runs over a succession of authenticated connections:
  *
  * <pre>
  * start ──► CONNECTED ──connection broken, or silent for too long──► INTERRUPTED ──close──► ENDED
  *               ▲ │                                                      │
- *               │ └──close, by either side, or too much waits──► ENDED   │
- *               └── next connection: the peer gets what it lacks ◄───────┘
+ *               │ └──close, by either side, or backlog limit───► ENDED   │
+ *               └── next connection: missing frames are resent ◄─────────┘
  * </pre>
  *
- * Frames wait for the peer's credit in one queue for each class of traffic, and the classes are served in the order of
- * {@link TrafficClass}. Owned by the executor of its sockets. Bounds: each class has its window and one segment sent and
- * not processed; for what waits for credit, see {@link #MAX_WAITING_BYTES}.
+ * Frames wait for the peer's credit in one queue per traffic class, and the classes are served in the order of
+ * {@link TrafficClass}. Owned by the executor of its sockets. Bound: one window plus one segment in flight per class.
+ * For the frames that are waiting for credit, see {@link #MAX_WAITING_BYTES}.
  */
 final class NettyPeerLink implements PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(NettyPeerLink.class);
     private static final TrafficClass[] CLASSES = TrafficClass.values();
-    /** The tolerated silence has this many ticks. After a tick without traffic a ping is sent. */
+    /** Number of ticks per peer timeout. A ping is sent after a tick without outgoing traffic. */
     private static final int TICKS_PER_TIMEOUT = 4;
 
-    /** After so many ticks without a sign of the peer, the next connection is made. TCP would wait too long. */
+    /** The link reconnects after this many ticks without data from the peer. TCP's own timeout would take too long. */
     private static final int MAX_SILENT_TICKS = TICKS_PER_TIMEOUT / 2;
 
-    /** The peer keeps what it has sent until it knows that it has arrived. It is told after so many bytes or frames. */
+    /** An ack is sent after this many bytes or frames. The peer retains frames until they are acknowledged. */
     private static final int MAX_UNACKED_BYTES = 256 << 10;
 
     private static final int MAX_UNACKED_FRAMES = 512;
 
-    /** While a large frame arrives, the peer gets a ping after this many reads. Its probes wait behind that frame. */
+    /** Reads between pings while a large frame is arriving, because the peer's probes are stuck behind it. */
     private static final int READS_PER_PING = 16;
 
     private static final long BODY_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A last resort, since every large sender has a window: with more bytes waiting for credit, the link is closed if
-     * the peer returns none for a tick, or if direct memory runs short.
+     * Safety limit, as every large sender has its own window. With more bytes than this waiting for credit, the link is
+     * closed if the peer returns no credit for a tick, or if direct memory runs low.
      */
     static final long MAX_WAITING_BYTES = HeapBudget.STALLED_LINK.bytes();
 
     /**
-     * The names of a link.
+     * The identifiers of a link.
      *
-     * @param number never used twice while this process runs
-     * @param id the number that the called node gave to the link: both sides know it
+     * @param number local number, never reused within this process
+     * @param id assigned by the accepting node, and known to both sides
      */
     record Identity(long number, long id) {}
 
     /**
-     * When a connection or a link is closed.
+     * Limits beyond which a connection or a link is closed.
      *
-     * @param peerTimeoutMillis the peer may say nothing for half of this time on one connection
+     * @param peerTimeoutMillis a connection is replaced once the peer has been silent for half of this time
      * @param maxWaitingBytes see {@link #MAX_WAITING_BYTES}
      */
     record Limits(long peerTimeoutMillis, long maxWaitingBytes) {}
@@ -96,7 +96,7 @@ final class NettyPeerLink implements PeerLink {
     private int readsInFrame;
     private final AtomicLongArray releasedBytes = new AtomicLongArray(TrafficClass.COUNT);
     private final AtomicBoolean isCreditScheduled = new AtomicBoolean();
-    /** A bit for each class that is not writable. The owner writes it, any thread reads it. */
+    /** Bit mask of the traffic classes that are not writable. Written by the owner, and read from any thread. */
     private volatile int blockedMask;
 
     private volatile boolean isOpen = true;
@@ -104,7 +104,7 @@ final class NettyPeerLink implements PeerLink {
     private volatile @Nullable Connection connection;
 
     private final RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
-    /** Bytes of frames received over all connections, and what of them the peer was not told of. */
+    /** Frame bytes received over all connections. The next two fields count what has not been acknowledged yet. */
     private long receivedBytes;
 
     private int unackedBytes;
@@ -122,7 +122,7 @@ final class NettyPeerLink implements PeerLink {
     private boolean isStarted;
     private boolean isCloseComplete;
 
-    /** @param closeCallback told once that this link has ended, on its executor and before listeners hear of it */
+    /** @param closeCallback called once when this link closes, on its executor and before the listeners are notified */
     NettyPeerLink(
             AuthenticatedConnection initialConnection,
             SerialExecutor executor,
@@ -143,7 +143,7 @@ final class NettyPeerLink implements PeerLink {
         attach(initialConnection);
     }
 
-    /** One connection of this link. What an earlier one still brings is ignored: the peer sends it again. */
+    /** One connection of this link. Late data from a replaced connection is ignored, because the peer resends it. */
     private final class Connection implements PeerFrameDecoder.Sink {
         final Channel channel;
 
@@ -191,15 +191,15 @@ final class NettyPeerLink implements PeerLink {
         newConnection.decoder().switchSink(attached);
     }
 
-    /** Whether this is the link that the peer's process means. */
+    /** Whether the peer's boot and resume position refer to this link. */
     boolean matches(long boot, ResumePosition peerPosition) {
         return peerBoot == boot && identity.id() == peerPosition.linkId();
     }
 
     /**
-     * Gives up the connection, and waits for the next one.
+     * Drops the current connection, and keeps the link open for the next one.
      *
-     * @return where the link goes on, or {@link ResumePosition#NONE} when it has ended
+     * @return the position to resume at, or {@link ResumePosition#NONE} if the link is closed
      */
     ResumePosition interrupt(String reason) {
         executor.assertInExecutor();
@@ -217,10 +217,10 @@ final class NettyPeerLink implements PeerLink {
     }
 
     /**
-     * The next connection carries this link on.
+     * Resumes this link over a new connection.
      *
-     * @param peerPosition what the peer has received
-     * @return false when the link has ended, perhaps because the two sides do not fit together any more
+     * @param peerPosition the position up to which the peer has received
+     * @return false if the link is closed, for example because the two sides' positions are inconsistent
      */
     boolean resume(AuthenticatedConnection newConnection, ResumePosition peerPosition) {
         executor.assertInExecutor();
@@ -244,7 +244,7 @@ final class NettyPeerLink implements PeerLink {
         return true;
     }
 
-    /** Tells the listeners; frames follow. */
+    /** Notifies the listeners that the link is up. Frames are delivered only after this call. */
     void start() {
         executor.assertInExecutor();
         if (!isOpen) {
@@ -354,7 +354,7 @@ final class NettyPeerLink implements PeerLink {
         return creditQueues.waitingBytes();
     }
 
-    /** Takes segments from an outbox and writes what credit allows; on the owner. */
+    /** Queues segments from an outbox, and writes as many as the credit allows. Called on the link's executor. */
     private void enqueue(List<Segment> segments) {
         for (Segment segment : segments) {
             if (isOpen) {
@@ -366,7 +366,7 @@ final class NettyPeerLink implements PeerLink {
         writeQueued();
     }
 
-    /** Writes what credit allows; on the owner. */
+    /** Writes as many queued segments as the credit allows. Called on the link's executor. */
     private void writeQueued() {
         if (!isOpen) {
             return;
@@ -417,7 +417,7 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    /** Writes to the current connection. Without one the bytes are dropped. */
+    /** Writes to the current connection, or drops the bytes if there is none. */
     private void write(ByteBuf bytes) {
         Connection current = connection;
         if (current == null) {
@@ -473,7 +473,7 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    /** A frame of the stream has arrived: the peer is told now and then. */
+    /** Counts a received frame of the reliable stream, and periodically acknowledges to the peer. */
     private void recordReceived(int bytes) {
         receivedBytes += bytes;
         unackedBytes += bytes;
@@ -529,7 +529,7 @@ final class NettyPeerLink implements PeerLink {
         for (int i = 0; i < TrafficClass.COUNT; i++) {
             long bytes = releasedBytes.getAndSet(i, 0);
             if (bytes > 0 && isOpen) {
-                // A part of the stream, because credit that is lost with a connection would be missing for ever.
+                // Sent on the reliable stream, because credit that is lost with a connection would never be recovered.
                 write(retransmitBuffer.retain(encodeControlFrame(
                         PeerFrame.CREDIT,
                         ByteBuffer.allocate(9).put((byte) i).putLong(bytes).flip())));
@@ -548,14 +548,12 @@ final class NettyPeerLink implements PeerLink {
         tickTimer = executor.schedule(this::onTick, nanos);
     }
 
-    /**
-     * Counts silent ticks instead of reading a clock, because after a pause of this process only one tick has passed.
-     */
+    /** Counts silent ticks instead of reading a clock, so that a pause of this process counts as only one tick. */
     private void onTick() {
         if (!isOpen || (!hasProgressSinceTick && closeIfBacklogged())) {
             return;
         }
-        // A backlog that began during this tick gets a whole one.
+        // A backlog that started during this tick gets one more full tick to make progress.
         hasProgressSinceTick = creditQueues.waitingBytes() == 0;
         silentTicks = readCount() == readCountAtLastTick ? silentTicks + 1 : 0;
         readCountAtLastTick = readCount();
@@ -610,7 +608,7 @@ final class NettyPeerLink implements PeerLink {
         }
     }
 
-    /** Runs the task when this link has ended and the listeners know it. Any thread; may be called once. */
+    /** Runs the task after the link has closed and notified its listeners. Call at most once. Thread-safe. */
     void whenClosed(Runnable task) {
         executor.run(() -> {
             if (isCloseComplete) {

@@ -11,15 +11,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the frames of one executor in segments, each for one class, and passes them to the link in one task at the
- * end of the batch, or earlier when they are many.
+ * Batches one executor's frames into segments per traffic class, and hands them to the link in a single task at the end
+ * of the batch, or earlier if many bytes accumulate.
  */
 final class NettyPeerOutbox implements PeerOutbox {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
     private static final int MIN_SEGMENT_BYTES = 2 << 10;
-    /** Large enough to save system calls, small enough to keep the credit exact. */
+    /** Large enough to save system calls, small enough to keep credit accounting accurate. */
     private static final int MAX_SEGMENT_BYTES = 64 << 10;
-    /** When more bytes than this are collected, they are passed to the link before the batch ends. */
+    /** Beyond this many buffered bytes, the segments are handed to the link before the batch ends. */
     private static final int MAX_BUFFERED_BYTES = 256 << 10;
 
     private final PeerLink link;
@@ -35,7 +35,7 @@ final class NettyPeerOutbox implements PeerOutbox {
     private int bufferedBytes;
     private boolean isFlushScheduled;
 
-    /** @param segmentSink takes the segments of a batch, on the executor of the link */
+    /** @param segmentSink receives the segments of a batch, on the link's executor */
     NettyPeerOutbox(
             PeerLink link,
             SerialExecutor callerExecutor,
@@ -75,8 +75,8 @@ final class NettyPeerOutbox implements PeerOutbox {
         boolean isDifferentBody = body != null && openBodies[index] != null && openBodies[index] != body;
         if (segment == null || segment.writableBytes() < size || isDifferentBody) {
             sealSegment(trafficClass);
-            // Each segment is larger than those before it, because one that grows would be copied.
-            // The next body ends a segment early, so a large one would stay mostly empty.
+            // Allocate progressively larger segments, because growing one would copy it. Not for shared bodies: the
+            // next body ends a segment early, so a large one would stay mostly empty.
             int growth = body == null ? 4 * bufferedBytes : 0;
             segment = allocator.buffer(Math.max(size, Math.min(MAX_SEGMENT_BYTES, MIN_SEGMENT_BYTES + growth)));
             openSegments[index] = segment;

@@ -10,9 +10,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of a node over TCP: {@link PeerServer} accepts connections, {@link PeerClient} makes them, and
- * {@link PeerLinks} keeps the open link of each peer. The composition root builds and closes it, and adds services and
- * listeners before {@link #start}.
+ * TCP transport for a node's links. {@link PeerServer} accepts connections, {@link PeerClient} initiates them, and
+ * {@link PeerLinks} tracks each peer's open link. Services and listeners must be added before {@link #start}.
  */
 public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     private final PeerServices services = new PeerServices();
@@ -24,7 +23,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         this(config, loops, randomness, NettyPeerLink.MAX_WAITING_BYTES);
     }
 
-    /** @param maxWaitingBytes how much may wait for the credit of one peer before its link is closed */
+    /** @param maxWaitingBytes the backlog that may wait for one peer's credit before its link is closed */
     NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness, long maxWaitingBytes) {
         this.links = new PeerLinks(config, loops, randomness, services, maxWaitingBytes);
         this.server = new PeerServer(links);
@@ -33,10 +32,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * Begins to listen; from then on peers may connect.
+     * Starts listening for connections from peers.
      *
-     * @return the port, which the system chose if the configuration says 0
-     * @throws java.io.UncheckedIOException when the address cannot be listened on
+     * @return the bound port, which is chosen by the system if the configured port is 0
+     * @throws java.io.UncheckedIOException if the address cannot be bound
      */
     public int start() {
         return server.start();
@@ -63,8 +62,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * Asks whether a node would accept this one, without becoming its peer. A node that starts uses it to report a
-     * wrong secret at once.
+     * Checks whether a node would accept this one, without opening a link. Used at startup to report a wrong secret
+     * immediately.
      */
     public CompletionStage<PeerProbeResult> probe(InetSocketAddress address) {
         CompletableFuture<PeerProbeResult> result = new CompletableFuture<>();
@@ -72,7 +71,10 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         return result;
     }
 
-    /** Completes with whether the member's host refuses connections to its link port, which proves that no process runs. */
+    /**
+     * Completes with whether the member's host refuses connections to its link port, which proves that no process is
+     * running.
+     */
     public CompletionStage<Boolean> checkConnectionRefused(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         client.probePort(member, outcome -> result.complete(outcome == PeerClient.ConnectProbeResult.REFUSED));

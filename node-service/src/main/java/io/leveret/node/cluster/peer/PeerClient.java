@@ -24,17 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the connections to the peers whose names sort after this node's. There is one attempt at a time for each peer,
- * repeated with back-off while the peer is a member. Owned by one executor.
+ * Connects to the peers whose names sort after this node's. Makes one attempt at a time per peer, and retries with
+ * backoff as long as the peer is a member. Owned by one executor.
  */
 final class PeerClient {
     private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    /** A peer that restarts is back within seconds, and its queues wait for the link. */
+    /** Kept short, because a restarting peer is back within seconds and its queues are waiting for the link. */
     private static final long MIN_BACKOFF_MILLIS = 50;
 
     private static final long MAX_BACKOFF_MILLIS = 1_000;
-    /** A name server that does not answer blocks a thread for some seconds. */
+    /** An unresponsive name server blocks a thread for several seconds. */
     private static final int RESOLVER_THREADS = 4;
 
     private static final int MAX_PENDING_LOOKUPS = 100;
@@ -42,7 +42,7 @@ final class PeerClient {
     private final PeerLinks links;
     private final SerialExecutor executor;
     private final Map<NodeName, Target> targets = new HashMap<>();
-    /** Of all members, also of those that call this node. */
+    /** Addresses of all members, including those that connect to this node. */
     private volatile Map<NodeName, InetSocketAddress> addresses = Map.of();
 
     private final WorkerPool resolverPool = new WorkerPool("peer-names", RESOLVER_THREADS, MAX_PENDING_LOOKUPS);
@@ -53,7 +53,7 @@ final class PeerClient {
         this.executor = executor;
     }
 
-    /** @param members an unresolved address is looked up for each attempt, because containers change their addresses */
+    /** @param members unresolved addresses are resolved on each attempt, because container addresses change */
     void setMembers(Map<NodeName, InetSocketAddress> members) {
         Map<NodeName, InetSocketAddress> copy = Map.copyOf(members);
         addresses = copy;
@@ -82,7 +82,7 @@ final class PeerClient {
         resolverPool.close();
     }
 
-    /** Takes the result of a call. One method is called once, on any thread. */
+    /** Receives the result of a connection attempt. Exactly one method is called, once, from an arbitrary thread. */
     private interface ConnectCallback {
         void onAuthenticated(AuthenticatedConnection connection, ResumePosition position);
 
@@ -110,16 +110,18 @@ final class PeerClient {
         });
     }
 
-    /** What became of a connection that was closed as soon as it was open. */
+    /** Result of a TCP probe, which connects and immediately disconnects. */
     enum ConnectProbeResult {
         CONNECTED,
-        /** The machine says that nobody listens on the port. */
+        /** The host reported that nothing is listening on the port. */
         REFUSED,
-        /** Nobody answered, or the address is not known. */
+        /** The host did not respond, or its address is unknown. */
         UNKNOWN
     }
 
-    /** Tries whether somebody listens on the port of a member. @param callback is called once, on any thread */
+    /**
+     * Checks whether anything is listening on a member's port. @param callback called once, from an arbitrary thread
+     */
     void probePort(NodeName member, Consumer<ConnectProbeResult> callback) {
         InetSocketAddress address = addresses.get(member);
         if (address == null) {
@@ -173,7 +175,7 @@ final class PeerClient {
                 .addListener(listener);
     }
 
-    /** A connection attempt, to the end of the handshake. */
+    /** A connection attempt, up to the end of the handshake. */
     private final class OutboundConnection implements PeerHandshake.Callback {
         private final ConnectCallback callback;
         private final String expectedPeer;
@@ -264,7 +266,7 @@ final class PeerClient {
         }
     }
 
-    /** A peer to which this node makes the connection. Owned by the client's executor. */
+    /** A peer that this node connects to. Owned by the client's executor. */
     private final class Target {
         private final NodeName name;
         private @Nullable InetSocketAddress address;

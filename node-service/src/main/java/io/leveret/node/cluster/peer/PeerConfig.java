@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * The settings of a node's links.
  *
  * @param boot this process's boot number
- * @param listenAddress where to listen; port 0 lets the system choose
+ * @param listenAddress the address to listen on; port 0 lets the system choose
  * @param secret the cluster's shared secret; never sent
- * @param peerTimeoutMillis a peer that sends nothing for half of this time gets a new connection (net_ticktime)
+ * @param peerTimeoutMillis net_ticktime; a connection is replaced once the peer has been silent for half of this time
  * @param tls null for links without TLS
  */
 public record PeerConfig(
@@ -20,7 +20,7 @@ public record PeerConfig(
         byte[] secret,
         long peerTimeoutMillis,
         @Nullable PeerTls tls) {
-    /** @throws IllegalArgumentException for an empty secret or a silence under 100 ms */
+    /** @throws IllegalArgumentException if the secret is empty, or the peer timeout is below 100 ms */
     public PeerConfig {
         if (secret.length == 0) {
             throw new IllegalArgumentException("the cluster secret must not be empty");
@@ -30,7 +30,7 @@ public record PeerConfig(
         }
     }
 
-    /** The settings of links without TLS. */
+    /** Creates settings for links without TLS. */
     public PeerConfig(
             NodeName self, long boot, InetSocketAddress listenAddress, byte[] secret, long peerTimeoutMillis) {
         this(self, boot, listenAddress, secret, peerTimeoutMillis, null);

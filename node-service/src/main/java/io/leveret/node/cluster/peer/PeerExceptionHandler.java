@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last handler of the pipeline. It closes a connection that fails; the link then reports its end. */
+/** Last handler in the pipeline. Closes the connection on any exception, which interrupts the link. */
 @ChannelHandler.Sharable
 final class PeerExceptionHandler extends ChannelInboundHandlerAdapter {
     static final PeerExceptionHandler INSTANCE = new PeerExceptionHandler();

@@ -3,12 +3,12 @@ package io.leveret.node.cluster.peer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether the process at the other end of a broken link has ended. Its machine refuses connections to its port
- * then. This takes a moment, while the end of a silent process shows only after net_ticktime. A machine that does not
- * answer at all proves nothing. It works on the executor of each link.
+ * Detects whether the process at the other end of a broken link has exited, in which case its host refuses connections
+ * to its port. This is much faster than waiting for net_ticktime. A host that does not respond at all is inconclusive.
+ * Runs on each link's executor.
  */
 final class PeerExitDetector implements PeerListener {
-    /** When a process ends, its connections may break a moment before its port closes. */
+    /** When a process exits, its connections may break shortly before its port closes, so the probe is retried. */
     private static final int MAX_ATTEMPTS = 5;
 
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -23,7 +23,7 @@ final class PeerExitDetector implements PeerListener {
 
     @Override
     public void onLinkInterrupted(PeerLink link) {
-        // Later, so that all listeners hear of the interruption before they hear of the end.
+        // Deferred, so that all listeners are notified of the interruption before the exit.
         link.executor().execute(() -> probePort(link, MAX_ATTEMPTS));
     }
 

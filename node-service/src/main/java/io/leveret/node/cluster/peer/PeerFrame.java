@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 final class PeerFrame {
     static final int HEADER_BYTES = 8;
     static final int CLASS_AND_SERVICE_BYTES = 2;
-    /** The class byte of frames of the link itself. */
+    /** Class byte of the link's own control frames. */
     static final int CONTROL = 0xff;
 
     static final int HELLO = 1;
@@ -25,21 +25,21 @@ final class PeerFrame {
     static final int END = 9;
     static final int BODY = 10;
 
-    /** Added to the class byte of a frame whose payload continues with the selected {@link SharedBodies shared body}. */
+    /** Flag in the class byte: the payload continues with the currently selected {@link SharedBodies shared body}. */
     static final int HAS_BODY = 0x10;
 
-    /** The payloads of a ping that is a probe. Releases before 1.1.0 ignore them. */
+    /** Ping payloads that mark a probe request and its response. Releases before 1.1.0 ignore them. */
     static final byte PROBE_REQUEST = 1;
 
     static final byte PROBE_RESPONSE = 2;
 
     static final int MAX_LENGTH = PeerTransport.MAX_PAYLOAD_BYTES + CLASS_AND_SERVICE_BYTES;
-    /** Before the other side has proved the secret it may not make this node keep more than this. */
+    /** Maximum frame length before authentication. Limits the memory that an unauthenticated peer can use. */
     static final int MAX_HANDSHAKE_LENGTH = 2048;
 
     private PeerFrame() {}
 
-    /** Appends a frame. The buffer has room for it. */
+    /** Appends a frame to the buffer, which must have enough capacity. */
     static void append(ByteBuf out, CRC32C crc, int classByte, int service, ByteBuffer... buffers) {
         int start = out.writerIndex();
         out.writeLong(0).writeShort(classByte << 8 | service);

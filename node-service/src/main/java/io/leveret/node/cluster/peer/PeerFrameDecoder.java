@@ -8,18 +8,18 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Cuts the bytes of a socket into frames and checks them. Each read is copied out of the socket's buffer once, and every payload is a part of such a copy.
- * Bound: one frame of the largest allowed length, plus one read.
+ * Splits a socket's bytes into frames and validates them. Each read is copied out of the socket buffer once, and
+ * payloads are slices of that copy. Bound: one maximum-length frame, plus one read.
  */
 final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
-    /** Takes the frames of a connection, and its end. */
+    /** Receives a connection's frames and lifecycle events. */
     interface Sink {
-        /** Bytes have arrived, perhaps not a whole frame. */
+        /** Called whenever bytes arrive, even if they do not complete a frame. */
         default void onBytesRead() {}
 
         void onFrame(int classByte, int service, ByteBuffer payload);
 
-        /** The other side violates the format. Nothing more is read. */
+        /** Called when the peer violates the protocol. Nothing more is read. */
         void onProtocolError(String reason);
 
         void onClosed();
@@ -32,7 +32,10 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     private int maxLength = PeerFrame.MAX_HANDSHAKE_LENGTH;
     private boolean isStopped;
 
-    /** The beginning of the next frame. The array is as long as that frame, or as its length field while that is incomplete. */
+    /**
+     * The incomplete next frame. The array has the size of that frame, or of the length field until the length is
+     * known.
+     */
     private byte[] partial = EMPTY;
 
     private int partialBytes;
@@ -41,7 +44,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         this.sink = sink;
     }
 
-    /** The handshake is done: the next frames go to another sink, and may be larger. */
+    /** Switches to another sink and raises the frame size limit, once the handshake is complete. */
     void switchSink(Sink newSink) {
         sink = newSink;
         maxLength = PeerFrame.MAX_LENGTH;
@@ -70,7 +73,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Passes on the complete frames, and keeps the rest. */
+    /** Dispatches the complete frames, and buffers the remainder. */
     private void splitFrames(byte[] frames) {
         partial = EMPTY;
         partialBytes = 0;
@@ -109,7 +112,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Nothing more is read from this socket. */
+    /** Discards all further input from this socket. */
     void stop() {
         isStopped = true;
     }

@@ -9,23 +9,23 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two nodes prove to each other that they have the same secret, before any other frame is read:
+ * Mutual authentication, in which two nodes prove that they share the secret before any other frame is read:
  *
  * <pre>
- * caller                                            called
+ * initiator                                         acceptor
  * HELLO(version, nonce, boot, names)      →
- *                                         ←         CHALLENGE(version, nonce, boot, name, proof of the called)
- * PROOF(proof of the caller, its point)   →
- *                                         ←         WELCOME(point of the called)
+ *                                         ←         CHALLENGE(version, nonce, boot, name, acceptor's proof)
+ * PROOF(initiator's proof, its position)  →
+ *                                         ←         WELCOME(acceptor's position)
  * </pre>
  *
- * The points tell whether the connection goes on with an earlier link, and from where ({@link ResumePosition}).
+ * The positions determine whether the connection resumes an earlier link, and from where ({@link ResumePosition}).
  *
- * <p>Either side may refuse with REFUSED(reason). A probe is the same exchange, after which the caller closes the
+ * <p>Either side may refuse with REFUSED(reason). A probe is the same exchange, after which the initiator closes the
  * connection. Owned by the connection's executor.
  */
 final class PeerHandshake implements PeerFrameDecoder.Sink {
-    /** The version of the link format: of frames, of the handshake, and of the services' payloads. */
+    /** Version of the link protocol, which covers the frames, the handshake and the services' payloads. */
     static final int VERSION = 1;
 
     static final int MAGIC = 0x4c56524c;
@@ -35,18 +35,21 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private static final int FLAG_PROBE = 1;
     private static final int POSITION_BYTES = 16;
 
-    /** Takes the result of the handshake: one method is called once. */
+    /** Receives the result of the handshake, which is reported exactly once. */
     interface Callback {
-        /** The caller asks where its link with this process of the peer, if there is one, goes on. */
+        /**
+         * Returns the position at which the link to this peer process resumes, if there is one. Called on the
+         * initiator.
+         */
         default ResumePosition prepareResume(String peer, long peerBoot) {
             return ResumePosition.NONE;
         }
 
         /**
-         * Both sides have the same secret. The called node opens the link, or goes on with it, and sends {@link
-         * PeerHandshake#sendWelcome}.
+         * Called when both sides have proved the secret. The acceptor then opens or resumes the link, and sends
+         * {@link PeerHandshake#sendWelcome}.
          *
-         * @param position of the other side
+         * @param position the peer's resume position
          */
         void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position);
 
@@ -93,7 +96,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
                 config, channel, nonce, callback, ExpectedFrame.HELLO, String.valueOf(channel.remoteAddress()));
     }
 
-    /** @param expectedPeer the name of the called node; empty for a probe, which accepts any */
+    /** @param expectedPeer the acceptor's name; empty for a probe, which accepts any name */
     static PeerHandshake forInitiator(
             PeerConfig config, Channel channel, byte[] nonce, Callback callback, String expectedPeer) {
         PeerHandshake handshake =
@@ -216,9 +219,9 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     }
 
     /**
-     * Tells the caller that the link is open. The called node sends this before any frame of the link.
+     * Notifies the initiator that the link is open. The acceptor sends this before any other frame of the link.
      *
-     * @param position with another link number than the caller's, if a new link begins
+     * @param position has a different link id than the initiator's position if this is a new link
      */
     void sendWelcome(ResumePosition position) {
         send(PeerFrame.WELCOME, putPosition(ByteBuffer.allocate(POSITION_BYTES), position));

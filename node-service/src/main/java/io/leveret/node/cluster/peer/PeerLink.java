@@ -5,43 +5,43 @@ import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link with one process of a peer, for both directions. The frames of one class arrive in order, each once.
+ * A bidirectional link to one process of a peer. Frames of the same traffic class arrive in order, exactly once.
  *
- * <p>A link outlives its connections. When one breaks, the next goes on where it ended, and nothing is lost. The link
- * itself ends when the peer's process is another one, when the cluster has agreed that the node is gone, or when one
- * side closes it. Then all frames after a certain one are lost, and the next link knows nothing of this one.
+ * <p>A link outlives its connections: when one breaks, the next resumes where it left off, and nothing is lost. The
+ * link itself closes when the peer restarts, when the cluster records the node as down, or when either side closes it.
+ * All frames after some point are then lost, and the next link shares no state with this one.
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 public interface PeerLink {
     NodeName peer();
 
-    /** The boot of the peer's process. */
     long peerBoot();
 
-    /** The number of this link, never used twice while this process runs. */
+    /** Returns this link's number, which is never reused within this process. */
     long number();
 
-    /** False when the link has ended. */
+    /** Returns false once the link has closed. */
     boolean isOpen();
 
     /**
-     * False while the link is interrupted: frames wait for the next connection. A peer that says nothing for half of
-     * net_ticktime gets another connection; an idle one sends pings.
+     * Returns false while the link is interrupted, and frames are waiting for the next connection. A connection is
+     * replaced if the peer is silent for half of net_ticktime. Idle peers send pings.
      */
     boolean isConnected();
 
-    /** A number that changes whenever anything arrives from the peer. */
+    /** Returns a counter that changes whenever any data arrives from the peer. */
     long readCount();
 
     /**
-     * Asks the peer's event loop for a sign of life, unless it was asked and has not responded. It needs no credit.
+     * Sends a liveness probe to the peer's event loop, unless one is already outstanding. Requires no credit.
      *
-     * @return a number that stays the same while this link's executor is stalled, and can neither ask nor hear
+     * @return a counter that does not advance while this link's own executor is stalled, and can neither send nor
+     *     receive
      */
     long probe();
 
-    /** The usual round-trip time of a probe, or null while it is unknown. */
+    /** Returns the typical round-trip time of a probe, or null if it is not known yet. */
     @Nullable
     Long roundTripNanos();
 
@@ -51,18 +51,21 @@ public interface PeerLink {
     /** The executor of the link's sockets. Services are called on it. */
     SerialExecutor executor();
 
-    /** The outbox of one event loop; the same object for all executors of the loop. */
+    /** Returns the outbox for the caller's event loop. All executors of a loop share one outbox. */
     PeerOutbox outbox(SerialExecutor caller);
 
     /**
-     * False while the link is interrupted, and while the frames given to its outboxes fill the window of this class. Then {@link
-     * PeerListener#onWritable} is called. Frames that are sent meanwhile take memory, so a sender that can wait must wait.
+     * Returns false while the link is interrupted, or while the frames in its outboxes fill this class's window.
+     * {@link PeerListener#onWritable} is called when that changes. Frames sent in the meantime are buffered in memory,
+     * so senders must wait if they can.
      */
     boolean isWritable(TrafficClass trafficClass);
 
-    /** Gives credit back to the peer for frames that a service with {@link PeerService#releasesCreditManually} has handled. */
+    /**
+     * Returns credit to the peer for frames that a service with {@link PeerService#releasesCreditManually} has handled.
+     */
     void release(TrafficClass trafficClass, int bytes);
 
-    /** Ends the link. The peer hears of it. */
+    /** Closes the link and notifies the peer. */
     void close(String reason);
 }

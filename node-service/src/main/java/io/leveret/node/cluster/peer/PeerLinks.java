@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open link of each peer. {@link PeerServer} and {@link PeerClient} report each connection here when its handshake
- * is done or has failed. A connection goes on with the link of the last one, if both sides still have it. Any thread.
+ * Tracks the open link to each peer. {@link PeerServer} and {@link PeerClient} report each connection to it when the
+ * handshake succeeds or fails. A new connection resumes the previous link if both sides still have it. Thread-safe.
  */
 final class PeerLinks {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
@@ -29,7 +29,7 @@ final class PeerLinks {
     private final PeerServices services;
     private final NettyPeerLink.Limits limits;
     private final ConcurrentHashMap<NodeName, NettyPeerLink> links = new ConcurrentHashMap<>();
-    /** The last refusal of each peer that was logged: a peer that is refused again and again is logged once. */
+    /** The last refusal logged for each peer, so that repeated refusals are logged only once. */
     private final ConcurrentHashMap<String, PeerRefusal> loggedRefusals = new ConcurrentHashMap<>();
 
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
@@ -37,7 +37,7 @@ final class PeerLinks {
     private final AtomicLong linkCounter = new AtomicLong();
     private volatile boolean isClosed;
 
-    /** @param maxWaitingBytes how much may wait for the credit of one peer before its link is closed */
+    /** @param maxWaitingBytes the backlog that may wait for one peer's credit before its link is closed */
     PeerLinks(PeerConfig config, EventLoops loops, Randomness randomness, PeerServices services, long maxWaitingBytes) {
         this.config = config;
         this.loops = loops;
@@ -62,7 +62,6 @@ final class PeerLinks {
         return loops.executorFor(channel);
     }
 
-    /** Random bytes for one handshake. */
     byte[] newNonce() {
         byte[] nonce = new byte[PeerProof.NONCE_BYTES];
         randomness.fill(nonce);
@@ -74,19 +73,25 @@ final class PeerLinks {
         return links.get(peer);
     }
 
-    /** Closes all links, and each that is made from now on. */
+    /** Closes all links, including any that are established later. */
     void close() {
         isClosed = true;
         links.values().forEach(link -> link.close("this node is stopping"));
     }
 
-    /** The loops for the next connection to a peer. A link stays on its loop. @param peer empty for a probe */
+    /**
+     * Returns the event loops for the next connection to a peer. A link stays on its loop. @param peer empty for a
+     * probe
+     */
     EventLoopGroup groupFor(String peer) {
         NettyPeerLink link = peer.isEmpty() ? null : links.get(new NodeName(peer));
         return link == null ? loops.group() : loops.groupOf(link.executor());
     }
 
-    /** This node has called a peer: where their link goes on. Called on the connection's loop. */
+    /**
+     * Interrupts the existing link, if any, for an outbound connection and returns its resume position. Called on the
+     * connection's loop.
+     */
     ResumePosition prepareResume(NodeName peer, long boot, Channel channel) {
         NettyPeerLink link = links.get(peer);
         return link != null && link.peerBoot() == boot && link.executor() == executorOf(channel)
@@ -94,7 +99,7 @@ final class PeerLinks {
                 : ResumePosition.NONE;
     }
 
-    /** The peer that this node has called goes on with their link, or begins a new one. On the connection's loop. */
+    /** Resumes a link or starts a new one, as the accepting peer has decided. Called on the connection's loop. */
     void onOutboundAuthenticated(AuthenticatedConnection connection, ResumePosition peerPosition) {
         NettyPeerLink link = links.get(connection.peer());
         if (link == null
@@ -106,7 +111,7 @@ final class PeerLinks {
         }
     }
 
-    /** A peer has called this node. Its point names the link that it wants to go on with. On the connection's loop. */
+    /** Handles an inbound connection, whose position identifies the link to resume. Called on the connection's loop. */
     void onInboundAuthenticated(
             AuthenticatedConnection connection, ResumePosition peerPosition, PeerHandshake handshake) {
         NettyPeerLink link = links.get(connection.peer());
@@ -140,10 +145,10 @@ final class PeerLinks {
     }
 
     /**
-     * A new link begins and replaces an older one. Listeners hear of the end of the older link first.
+     * Starts a new link, replacing any older one. Listeners are first notified that the older link is down.
      *
-     * @param id the number that the called node gave to the link
-     * @param beforeStart runs when the older link, if any, has ended, just before this one starts
+     * @param id the link id assigned by the accepting node
+     * @param beforeStart runs after the older link, if any, has closed, just before this one starts
      */
     private void startLink(AuthenticatedConnection connection, long id, Runnable beforeStart) {
         NodeName peer = connection.peer();
@@ -180,7 +185,7 @@ final class PeerLinks {
         }
     }
 
-    /** One side does not accept the other. */
+    /** Logs a handshake that either side has refused, and notifies the listeners. */
     void onRefused(String peer, PeerRefusal reason) {
         if (loggedRefusals.size() > MAX_LOGGED_REFUSALS) {
             loggedRefusals.clear();

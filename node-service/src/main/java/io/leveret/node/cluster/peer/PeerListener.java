@@ -1,33 +1,36 @@
 package io.leveret.node.cluster.peer;
 
-/** Is told when links come up and end. Called on the executor of the link; {@link #onConnectionRefused} and {@link #onPeerExited} on
- * any executor. */
+/**
+ * Listener for link events. Called on the link's executor, except that {@link #onConnectionRefused} and
+ * {@link #onPeerExited} may be called on any executor.
+ */
 public interface PeerListener {
-    /** A link is authenticated. Called before any frame of the link arrives. */
+    /** Called when a link has been authenticated, before any of its frames are delivered. */
     default void onLinkUp(PeerLink link) {}
 
-    /** The link has ended. No frame of it follows. */
+    /** Called when the link closes. No more of its frames are delivered. */
     default void onLinkDown(PeerLink link) {}
 
-    /** The connection of the link broke. The link waits for the next one, and what it carries goes on then. */
+    /** Called when the link's connection breaks. The link stays open, and resumes with the next connection. */
     default void onLinkInterrupted(PeerLink link) {}
 
-    /** The link goes on over a new connection, after {@link #onLinkInterrupted}. */
+    /** Called when the link resumes over a new connection, after {@link #onLinkInterrupted}. */
     default void onLinkResumed(PeerLink link) {}
 
     /**
-     * The process at the other end of the interrupted link has ended: its port refuses connections. {@link #onLinkDown}
-     * follows. Not called for each process that ends, because its machine may have ended, too. On any executor.
+     * Called when an interrupted link's peer process has exited, so that its port refuses connections.
+     * {@link #onLinkDown} follows. Not called for every exit, because the host may have gone down too. May be called on
+     * any executor.
      */
     default void onPeerExited(PeerLink link) {}
 
-    /** The link has credit for frames of this class again. */
+    /** Called when the link has credit for this traffic class again. */
     default void onWritable(PeerLink link, TrafficClass trafficClass) {}
 
     /**
-     * A connection was refused: the secret or the link format differs, or a node name is wrong.
+     * Called when a connection is refused, because the secret or protocol version differs, or a node name is wrong.
      *
-     * @param peer the node name of the other side, or its address when the name is not known
+     * @param peer the peer's node name, or its address if the name is unknown
      */
     default void onConnectionRefused(String peer, PeerRefusal reason) {}
 }

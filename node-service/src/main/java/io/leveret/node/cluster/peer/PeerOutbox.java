@@ -3,21 +3,21 @@ package io.leveret.node.cluster.peer;
 import java.nio.ByteBuffer;
 
 /**
- * Sends the frames of one executor to one peer. They are collected and passed to the socket at the end of the
- * executor's batch. Called on that executor only. Frames for a closed link are dropped without an error;
- * {@link PeerListener#onLinkDown} reports the end of the link.
+ * Sends one executor's frames to one peer. Frames are buffered, and written to the socket at the end of the executor's
+ * batch. Must be called on that executor. Frames for a closed link are silently dropped;
+ * {@link PeerListener#onLinkDown} reports the closure.
  */
 public interface PeerOutbox {
     /**
-     * Sends one frame. The parts are copied before this returns; their positions do not change.
+     * Sends one frame. The buffers are copied before this returns, and their positions are unchanged.
      *
-     * @throws IllegalArgumentException when the parts exceed {@link PeerTransport#MAX_PAYLOAD_BYTES}
+     * @throws IllegalArgumentException if the payload exceeds {@link PeerTransport#MAX_PAYLOAD_BYTES}
      */
     void send(TrafficClass trafficClass, PeerServiceId service, ByteBuffer... buffers);
 
     /**
-     * Sends a frame that ends with a body which other frames have too. The body is not copied before its turn, and crosses
-     * the link once for frames that are sent at about the same time. Needs the feature flag shared_bodies.
+     * Sends a frame that ends with a body shared with other frames. The body is not copied until it is written, and
+     * crosses the link only once for frames sent at about the same time. Requires the shared_bodies feature flag.
      */
     void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers);
 }

@@ -4,11 +4,10 @@ import io.leveret.model.NodeName;
 
 /** The result of a probe: whether a node would accept a link with this one. */
 public sealed interface PeerProbeResult {
-    /** The other node would accept this one. */
     record Accepted(NodeName peer) implements PeerProbeResult {}
 
     record Refused(String peer, PeerRefusal reason) implements PeerProbeResult {}
 
-    /** There was no answer in the link format. */
+    /** The other node did not respond in the link protocol. */
     record Unreachable(String reason) implements PeerProbeResult {}
 }

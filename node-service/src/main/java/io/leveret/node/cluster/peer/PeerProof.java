@@ -43,7 +43,7 @@ record PeerProof(int version, byte[] initiatorNonce, byte[] acceptorNonce, Strin
         }
     }
 
-    /** Adds a field after its length, so that two different lists of fields never give the same bytes. */
+    /** Adds a length-prefixed field, so that different field lists never produce the same bytes. */
     private static void addField(Mac mac, byte[] value) {
         mac.update(ByteBuffer.allocate(4).putInt(value.length).flip());
         mac.update(value);

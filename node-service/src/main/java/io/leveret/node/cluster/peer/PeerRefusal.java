@@ -1,6 +1,6 @@
 package io.leveret.node.cluster.peer;
 
-/** Why a node refuses a connection with another node. */
+/** The reason why a node refuses a connection with another node. */
 public enum PeerRefusal {
     WRONG_SECRET("it belongs to another cluster, or its cluster secret is different"),
     WRONG_VERSION("it uses an incompatible version of the inter-node protocol"),

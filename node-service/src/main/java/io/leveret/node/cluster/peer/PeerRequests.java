@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rare questions to other nodes and their answers, over one service. The path of a message does not use them. Each
- * question gets one answer, or {@link PeerResponse.Unknown} after its time. Owned by one executor. Bound: the questions
- * within one time-out.
+ * Request-response messaging between nodes over one link service. Meant for infrequent requests, not for the message
+ * path. Each request gets one response, or {@link PeerResponse.Unknown} on timeout. Owned by one executor. Bound: the
+ * requests sent within one timeout.
  */
 public final class PeerRequests implements PeerService, PeerListener {
     private static final byte REQUEST = 0;
@@ -25,10 +25,10 @@ public final class PeerRequests implements PeerService, PeerListener {
     private static final byte REFUSAL = 2;
     private static final int HEADER_BYTES = 9;
 
-    /** Answers questions. Called on the link's executor; may answer later, on any thread. */
+    /** Handles requests. Called on the link's executor, and may complete the response later from any thread. */
     @FunctionalInterface
     public interface Handler {
-        /** If the stage fails, the asker gets its message as a refusal. */
+        /** If the stage fails, the requester receives a refusal with the exception's message. */
         CompletionStage<ByteBuffer> handle(NodeName peer, ByteBuffer request);
     }
 
@@ -42,13 +42,13 @@ public final class PeerRequests implements PeerService, PeerListener {
     private final Map<Long, PendingRequest> pending = new HashMap<>();
     private long lastRequestId;
 
-    /** Makes the object and registers it with the transport. */
+    /** Creates an instance and registers it with the transport. */
     public static PeerRequests register(
             PeerTransport transport, PeerServiceId service, SerialExecutor executor, Handler handler) {
         return register(transport, service, TrafficClass.CLIENT, executor, handler);
     }
 
-    /** Registers a service whose frames use the given class of traffic. */
+    /** Registers a service whose frames use the given traffic class. */
     public static PeerRequests register(
             PeerTransport transport,
             PeerServiceId service,
@@ -74,7 +74,7 @@ public final class PeerRequests implements PeerService, PeerListener {
         this.handler = handler;
     }
 
-    /** Any thread. The stage never fails; it completes on this object's executor. */
+    /** Sends a request. The stage never fails, and completes on this object's executor. Thread-safe. */
     public CompletionStage<PeerResponse> request(NodeName peer, ByteBuffer request, long timeoutNanos) {
         CompletableFuture<PeerResponse> response = new CompletableFuture<>();
         executor.run(() -> {
@@ -99,7 +99,8 @@ public final class PeerRequests implements PeerService, PeerListener {
         byte kind = payload.get();
         long requestId = payload.getLong();
         if (kind == REQUEST) {
-            // Earlier frames may be waiting to be passed to other executors at the end of this batch: they go first.
+            // Earlier frames may be waiting to be handed to other executors at the end of this batch, and must go
+            // first.
             link.executor().atEndOfBatch(() -> handleRequest(link, requestId, payload));
         } else if (kind == RESPONSE) {
             executor.run(() -> complete(requestId, new PeerResponse.Success(payload)));

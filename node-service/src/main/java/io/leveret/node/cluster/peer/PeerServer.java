@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts the connections of the peers whose names sort before this node's, and answers probes. */
+/** Accepts connections from the peers whose names sort before this node's, and responds to probes. */
 final class PeerServer {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
 
@@ -57,7 +57,7 @@ final class PeerServer {
         }
     }
 
-    /** One connection until it is a link. */
+    /** An inbound connection during its handshake. */
     private final class InboundConnection implements PeerHandshake.Callback {
         private final Channel channel;
         private final PeerHandshake handshake;

@@ -1,37 +1,37 @@
 package io.leveret.node.cluster.peer;
 
 /**
- * The services that use the links between nodes. Each frame contains the number of its service, so a number never
- * changes and is never used for another service. docs/internals/formats.md describes the frames.
+ * The services that use inter-node links. Each frame carries its service's number, so numbers must never change or be
+ * reused. docs/internals/formats.md describes the frames.
  */
 public enum PeerServiceId {
-    /** Events, answers and sessions between the replicas of a queue. */
+    /** Events, acks and session messages between the replicas of a queue. */
     REPLICAS(1),
-    /** Publishes and consumers of clients whose queue is led on another node. */
+    /** Publisher and consumer traffic for queues with a remote leader. */
     QUEUE_CLIENTS(2),
-    /** Rare questions to the leader of a queue: its counts, its statistics, a purge. */
+    /** Infrequent queries to a queue's leader: counts, statistics and purges. */
     QUEUE_QUESTIONS(3),
-    /** Fetches messages that the local disk can no longer read. */
+    /** Fetches messages that can no longer be read from the local disk. */
     DAMAGED_MESSAGES(4),
     /** Memory and disk alarms. */
     ALARMS(5),
-    /** Counts connections and channels, for the limits of users and vhosts. */
+    /** Connection and channel counts, for user and vhost limits. */
     USAGE(6),
-    /** Answers to requests (direct reply-to). */
+    /** Direct reply-to messages. */
     REPLIES(8),
-    /** Asks whether the channel that a direct reply is for still exists. */
+    /** Checks whether the target channel of a direct reply still exists. */
     REPLY_CHANNELS(9),
-    /** Asks a leader to move its leadership to another node. */
+    /** Requests that a leader hand over to another node. */
     PLANNED_MOVES(10),
-    /** Waits until a node has applied all metadata that was agreed before. */
+    /** Waits until a node has applied all previously committed metadata. */
     METADATA_APPLIED(11),
-    /** Asks a leader to let a mirror begin again that a fault has broken. */
+    /** Requests that a leader rebuild a failed mirror. */
     BROKEN_MIRRORS(12),
-    /** Asks how far a node's data folder has come, and whether its metadata is the same. */
+    /** Exchanges progress marks, and compares metadata histories. */
     PROGRESS(13),
-    /** The calls of a replication link, for the queues that a node leads. */
+    /** Forwards replication link requests to the node that leads the queue. */
     COPIES(14),
-    /** Renews and releases routing leases. Needs the feature flag routing_lease. */
+    /** Renews and releases routing leases. Requires the routing_lease feature flag. */
     ROUTING_LEASE(15);
 
     private final int number;
@@ -40,7 +40,7 @@ public enum PeerServiceId {
         this.number = number;
     }
 
-    /** The service byte of a frame, 0 to 255. */
+    /** Returns the value of a frame's service byte, from 0 to 255. */
     int number() {
         return number;
     }

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** The services and listeners that use the links of this node. All are added before the first link is made. */
+/** Registry of the services and listeners of this node's links. All must be added before the first link opens. */
 final class PeerServices {
-    /** A frame has one byte for the number of its service. */
+    /** The service number occupies one byte of a frame. */
     private static final int MAX_SERVICES = 256;
 
     private final @Nullable PeerService[] services = new PeerService[MAX_SERVICES];
     private final List<PeerListener> listeners = new CopyOnWriteArrayList<>();
 
-    /** @throws IllegalStateException when the service is registered already */
+    /** @throws IllegalStateException if the service is already registered */
     void register(PeerServiceId id, PeerService service) {
         if (services[id.number()] != null) {
             throw new IllegalStateException("service " + id + " is registered twice");
@@ -24,7 +24,7 @@ final class PeerServices {
         listeners.add(listener);
     }
 
-    /** @param number 0 to 255, as a frame has it */
+    /** @param number the service byte of a frame, from 0 to 255 */
     @Nullable
     PeerService find(int number) {
         return services[number];

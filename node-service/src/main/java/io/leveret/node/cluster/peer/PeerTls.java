@@ -12,14 +12,14 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * TLS for the links. Both nodes show a certificate of the cluster's authority; the certificate of the called node must
- * name the host to which the connection was made. The handshake with the cluster secret follows inside TLS.
+ * Mutual TLS for links. Both nodes present a certificate from the cluster's CA, and the accepting node's certificate
+ * must match the host name that was dialled. The cluster secret handshake then runs inside TLS.
  *
- * @param contextSupplier gives the current context for each new link; any thread
- * @param handshakeExecutor computes the handshakes
+ * @param contextSupplier supplies the current context for each new connection; must be thread-safe
+ * @param handshakeExecutor runs the handshake computations
  */
 public record PeerTls(Supplier<SSLContext> contextSupplier, Executor handshakeExecutor) {
-    /** Adds TLS to an accepted connection, as its first handler. */
+    /** Adds TLS to an inbound connection, as its first handler. */
     void addServerHandler(Channel channel) {
         SSLEngine engine = contextSupplier.get().createSSLEngine();
         engine.setUseClientMode(false);
@@ -27,7 +27,7 @@ public record PeerTls(Supplier<SSLContext> contextSupplier, Executor handshakeEx
         addHandler(channel, engine);
     }
 
-    /** Adds TLS to a connection that this node made, as its first handler. */
+    /** Adds TLS to an outbound connection, as its first handler. */
     SslHandler addClientHandler(Channel channel, InetSocketAddress remoteAddress) {
         SSLEngine engine =
                 contextSupplier.get().createSSLEngine(remoteAddress.getHostString(), remoteAddress.getPort());

@@ -6,27 +6,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links to the other nodes. The transport knows nothing of queues: each service registers itself under its
- * {@link PeerServiceId}. There is one link for each pair of nodes, over one connection at a time. The node whose name
- * sorts first makes the connection, and makes it again with back-off while the other is a member.
+ * Provides the links to other nodes. The transport is independent of queues: each service registers under its
+ * {@link PeerServiceId}. Each pair of nodes has one link, which uses one connection at a time. The node whose name
+ * sorts first connects, and reconnects with backoff as long as the other is a member.
  */
 public interface PeerTransport {
-    /** A body of 128 MiB, the largest a client may publish, and room for its record. */
+    /** Fits a 128 MiB body, the largest that a client may publish, plus its record overhead. */
     int MAX_PAYLOAD_BYTES = 132 << 20;
 
-    /** Before {@link #setMembers} is first called. */
+    /** Registers a service. Must be called before the first call to {@link #setMembers}. */
     void register(PeerServiceId id, PeerService service);
 
-    /** Before {@link #setMembers} is first called. */
+    /** Adds a listener. Must be called before the first call to {@link #setMembers}. */
     void addListener(PeerListener listener);
 
-    /** The open link to a peer, or null. Any thread. */
+    /** Returns the open link to a peer, or null if there is none. May be called from any thread. */
     @Nullable
     PeerLink link(NodeName peer);
 
     /**
-     * Sets the other members and their link addresses. An open link to a node that is missing here stays open, but is
-     * not made again when it ends. Any thread.
+     * Sets the other members and their link addresses. An open link to an unlisted node stays open, but is not
+     * re-established once it closes. May be called from any thread.
      */
     void setMembers(Map<NodeName, InetSocketAddress> members);
 }

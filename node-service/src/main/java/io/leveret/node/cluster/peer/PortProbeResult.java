@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.peer;
 
-/** What became of a connection that was closed as soon as it was open. */
+/** Result of a TCP probe, which connects and immediately disconnects. */
 enum PortProbeResult {
     CONNECTED,
-    /** The machine says that nobody listens on the port. */
+    /** The host reported that nothing is listening on the port. */
     REFUSED,
-    /** Nobody answered, or the address is not known. */
+    /** The host did not respond, or its address is unknown. */
     UNKNOWN
 }

@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.peer;
 
 /**
- * Where a link goes on when its next connection is made.
+ * Position at which a link resumes after reconnecting.
  *
- * @param linkId the number that the called node gave to the link; 0: there is no link to go on with
- * @param receivedBytes how many bytes of frames this side has received over all connections of the link
+ * @param linkId the link id assigned by the accepting node, or 0 if there is no link to resume
+ * @param receivedBytes the frame bytes that this side has received over all of the link's connections
  */
 record ResumePosition(long linkId, long receivedBytes) {
     static final ResumePosition NONE = new ResumePosition(0, 0);

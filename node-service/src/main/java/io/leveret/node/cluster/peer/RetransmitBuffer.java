@@ -5,11 +5,11 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * The frames that a link has sent and its peer may not have received. When the connection breaks, the next one sends
- * them again. All frames of a link form one stream, and a place in it is a count of bytes. The peer reports the place
- * that it has reached, always the end of a frame.
+ * Retains sent frames until the peer acknowledges them, so that they can be resent over the next connection. A link's
+ * frames form one stream, in which a position is a byte offset. The peer acknowledges the offset that it has reached,
+ * which is always a frame boundary.
  *
- * <p>Owned by the link's executor. Bound: the windows of all classes, and what the peer receives between two reports.
+ * <p>Owned by the link's executor. Bound: the windows of all classes, plus what the peer receives between two acks.
  */
 final class RetransmitBuffer {
     private record SentChunk(long offset, ByteBuf frames) {
@@ -23,7 +23,7 @@ final class RetransmitBuffer {
     private long endOffset;
     private volatile long unacknowledgedBytes;
 
-    /** Keeps the frames. @return the same bytes, for the socket */
+    /** Retains the frames, and returns a duplicate to write to the socket. */
     ByteBuf retain(ByteBuf frames) {
         SentChunk chunk = new SentChunk(endOffset, frames);
         unacked.add(chunk);
@@ -32,7 +32,7 @@ final class RetransmitBuffer {
         return frames.retainedDuplicate();
     }
 
-    /** The peer has received everything before this place. @return false if that is impossible */
+    /** Releases everything before the acknowledged offset. Returns false if the offset is out of range. */
     boolean acknowledge(long offset) {
         if (offset < ackedOffset || offset > endOffset) {
             return false;
@@ -45,7 +45,7 @@ final class RetransmitBuffer {
         return true;
     }
 
-    /** Passes on everything that the peer has not received, in order. */
+    /** Resends all unacknowledged frames, in order. */
     void resend(Consumer<ByteBuf> writer) {
         for (SentChunk chunk : unacked) {
             int ackedBytes = (int) Math.max(0, ackedOffset - chunk.offset());
@@ -59,7 +59,7 @@ final class RetransmitBuffer {
         return unacknowledgedBytes;
     }
 
-    /** The link has ended. */
+    /** Releases all frames. Called when the link closes. */
     void clear() {
         unacked.forEach(chunk -> chunk.frames().release());
         unacked.clear();

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The probes of one link, one at a time, and its round-trip time. That is the least of the last few, so a pause of the peer
- * does not look like distance. Owned by the link's executor, but any thread may read the time.
+ * Measures a link's round-trip time, with one probe in flight at a time. Reports the minimum of recent samples, so that
+ * a peer's pause is not mistaken for latency. Owned by the link's executor, but the result may be read from any thread.
  */
 final class RttTracker {
 
@@ -27,7 +27,7 @@ final class RttTracker {
         return isProbePending;
     }
 
-    /** Null until the peer has answered a probe, which releases before 1.1.0 never do. */
+    /** Returns null until the peer has responded to a probe, which releases before 1.1.0 never do. */
     @Nullable
     Long rttNanos() {
         return minRttNanos;
@@ -46,7 +46,7 @@ final class RttTracker {
         }
     }
 
-    /** The probe went with its connection. */
+    /** Called when the pending probe is lost with its connection. */
     void onProbeLost() {
         isProbePending = false;
     }

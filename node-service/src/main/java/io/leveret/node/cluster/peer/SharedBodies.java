@@ -8,11 +8,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message bodies that both ends of a link cache, so that a body which is routed to many queues is sent once. A
- * {@link PeerFrame#BODY} frame selects the body of the frames that follow, and carries it unless the receiver has it. The
- * sender decides what is evicted, oldest first.
+ * Caches message bodies at both ends of a link, so that a body routed to many queues is sent only once. A
+ * {@link PeerFrame#BODY} frame selects the body for the frames that follow, and carries it unless the receiver has it
+ * cached. The sender controls eviction, oldest first.
  *
- * <p>Owned by the link's executor. Bound: in each direction {@code maxBytes} and one body.
+ * <p>Owned by the link's executor. Bound: {@code maxBytes} plus one body in each direction.
  */
 final class SharedBodies {
     private static final int HEADER_BYTES = 2 * Long.BYTES;
@@ -36,13 +36,12 @@ final class SharedBodies {
         this.interner = interner;
     }
 
-    /** Writes a BODY frame. */
     @FunctionalInterface
     interface FrameWriter {
         void write(ByteBuffer... payload);
     }
 
-    /** Selects the body for the next frames. @return the bytes of it that were sent, which take credit */
+    /** Selects the body for the next frames. Returns the number of body bytes sent, which consume credit. */
     int select(byte[] body, FrameWriter writer) {
         wasRecentlyUsed = true;
         if (body == lastSelected) {
@@ -58,7 +57,7 @@ final class SharedBodies {
         sentIds.put(body, nextId++);
         sentBodies.add(body);
         sentBytes += body.length;
-        // A large body must survive the small ones that are sent between its frames.
+        // A large body must not be evicted by small ones that are sent between its frames.
         while (sentBytes - Math.max(sentBodies.element().length, body.length) > maxBytes) {
             byte[] oldest = sentBodies.remove();
             sentIds.remove(oldest);
@@ -68,7 +67,7 @@ final class SharedBodies {
         return body.length;
     }
 
-    /** Empties both caches if no body was selected since the last call. @return whether bodies are still cached */
+    /** Empties both caches if no body was selected since the last call. Returns whether bodies are still cached. */
     boolean expire(FrameWriter writer) {
         if (wasRecentlyUsed) {
             wasRecentlyUsed = false;
@@ -86,7 +85,7 @@ final class SharedBodies {
                 .flip();
     }
 
-    /** Handles a BODY frame. @return false if the frame is malformed */
+    /** Handles a BODY frame. Returns false if the frame is malformed */
     boolean onBodyFrame(ByteBuffer payload) {
         if (payload.remaining() < HEADER_BYTES) {
             return false;
@@ -101,7 +100,7 @@ final class SharedBodies {
         return true;
     }
 
-    /** The body that the peer has selected. @throws IllegalArgumentException if there is none */
+    /** Returns the body that the peer has selected. @throws IllegalArgumentException if there is none */
     byte[] selected() {
         if (selected == null) {
             throw new IllegalArgumentException("no shared body is selected");
@@ -109,14 +108,14 @@ final class SharedBodies {
         return selected;
     }
 
-    /** Returns the size of a body that has just arrived, once, so that its first frame carries its credit. */
+    /** Returns and resets the size of a newly arrived body, so that only its first frame is charged for it. */
     int takeCredit() {
         int bytes = unreleasedBytes;
         unreleasedBytes = 0;
         return bytes;
     }
 
-    /** The link has ended. */
+    /** Empties the caches. Called when the link closes. */
     void clear() {
         clearSent();
         receivedBodies.clear();

@@ -1,4 +1,4 @@
-/** The link between two nodes: framing, handshake and flow control. It knows nothing of queues. */
+/** Inter-node links: framing, handshake and flow control. Independent of queues. */
 @NullMarked
 package io.leveret.node.cluster.peer;
 

@@ -18,17 +18,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Chooses the nodes of a new queue. The leader of an exclusive queue is the node of its connection. For other queues
- * the locator decides: that of the queue's argument, else that of the policy, else that of the node. With a {@code nodes}
- * policy the leader is a listed node if one is live. The mirrors are those that {@link PlacementPlanner} would add, all
- * at once, because all replicas are still empty. The result depends only on the arguments and on chance, and the time
- * does not depend on the number of queues. Any thread.
+ * Selects the nodes for a new queue. An exclusive queue is led by its connection's node. For other queues, the leader
+ * locator comes from the queue argument, the policy or the node's default, in that order. With a {@code nodes} policy,
+ * the leader is a listed node if any is live. The mirrors are those that {@link PlacementPlanner} would add, but all in
+ * one step, because the replicas are still empty. The result depends only on the arguments and the random source, and
+ * the cost is independent of the number of queues. Thread-safe.
  */
 public final class DefaultReplicaSelector implements ReplicaSelector {
-    /** Quorum queues have the first of these settings, and classic queues the second. */
+    /** Locator keys in order of precedence: the quorum queue key, then the classic queue key. */
     private static final List<String> LOCATOR_KEYS =
             List.of(PolicyKeys.QUEUE_LEADER_LOCATOR, PolicyKeys.QUEUE_MASTER_LOCATOR);
-    /** The words for the node with the fewest leaders. */
+    /** Locator values that select the node with the fewest leaders. */
     private static final Set<String> FEWEST_LEADERS_LOCATORS = Set.of("min-masters", "balanced", "least-leaders");
 
     private final Randomness randomness;
@@ -36,8 +36,8 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /**
-     * @param randomness for the locator {@code random}
-     * @param defaultLocator for queues whose argument and policy name none
+     * @param randomness used by the {@code random} locator
+     * @param defaultLocator used if neither the queue argument nor the policy specifies a locator
      */
     public DefaultReplicaSelector(Randomness randomness, String defaultLocator) {
         this.randomness = randomness;
@@ -78,7 +78,7 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         return List.copyOf(nodes);
     }
 
-    /** @param listedNodes live nodes of a {@code nodes} policy, or empty */
+    /** @param listedNodes the live nodes listed in a {@code nodes} policy, or empty */
     private NodeName chooseLeader(PlannedLoads loads, String locator, List<NodeName> listedNodes, NodeName clientNode) {
         List<NodeName> candidates =
                 preferNonDraining(loads, listedNodes.isEmpty() ? loads.eligibleNodes() : listedNodes);
@@ -97,7 +97,7 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         return loads.canHoldQueues(clientNode) ? clientNode : nodeWithFewestLeaders(loads, candidates);
     }
 
-    /** The nodes that are not in maintenance, or all nodes when all are. */
+    /** Returns the nodes that are not draining, or all nodes if all of them are draining. */
     private static List<NodeName> preferNonDraining(PlannedLoads loads, List<NodeName> nodes) {
         List<NodeName> nonDraining =
                 nodes.stream().filter(node -> !loads.isDraining(node)).toList();

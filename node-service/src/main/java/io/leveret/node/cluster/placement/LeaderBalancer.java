@@ -19,22 +19,21 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads the leaders of mirrored queues evenly over the nodes. It only moves leaders, and only to in-sync replicas
- * that stay there. So no replica is created, removed or missing. Queues without a possible move stay where they are.
- * Pure.
+ * Spreads the leaders of mirrored queues evenly over the nodes. Leaders move only to in-sync replicas that will be
+ * kept, so no replica is created or removed. Queues without an eligible target are left alone. Deterministic.
  */
 public final class LeaderBalancer {
-    /** A move must gain more than this part of the weight of its queue, because measured weights waver. */
+    /** A move must gain more than the queue's weight divided by this, because measured weights fluctuate. */
     private static final int MIN_GAIN_DIVISOR = 10;
 
     private LeaderBalancer() {}
 
     /**
-     * The moves to make, at most one per queue.
+     * Plans the moves, at most one per queue.
      *
-     * @param queues the queues to spread; only the mirrored ones are counted and moved
-     * @param policies the mirroring policy of a queue; null for none
-     * @param weights how much each queue counts, at least 1
+     * @param queues the queues to spread; only mirrored ones are counted and moved
+     * @param policies returns a queue's mirroring policy, or null if it has none
+     * @param weights the weight of each queue, at least 1
      */
     public static List<Move.Step> plan(
             PlannedLoads loads,
@@ -61,7 +60,7 @@ public final class LeaderBalancer {
         List<Move.Step> moves = new ArrayList<>();
         boolean hasProgress = true;
         while (hasProgress) {
-            // Each round either moves a queue for good or is the last one.
+            // Terminates, because each round either moves a queue, which never moves again, or is the last.
             List<QueuePlacement> moved = new ArrayList<>();
             for (QueuePlacement queue : unmoved) {
                 NodeName from = queue.leader();
@@ -83,12 +82,12 @@ public final class LeaderBalancer {
         return moves;
     }
 
-    /** Moving a queue of this weight pays if two nodes differ by more than this. */
+    /** Returns the load difference between two nodes above which moving a queue of this weight is worthwhile. */
     static long minLoadGap(long weight) {
         return weight + weight / MIN_GAIN_DIVISOR;
     }
 
-    /** The moves that make a node the leader of all these queues that it may lead. */
+    /** Plans the moves that make a node the leader of each of these queues that it is eligible to lead. */
     static List<Move.Step> planMovesTo(
             NodeName node,
             PlannedLoads loads,

@@ -14,15 +14,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Moves leaders: it asks each to begin a planned move. That takes a moment, because the consumers first settle their
- * deliveries, and the next leader learns what was delivered. A leader that does not finish in time is replaced without
- * its help.
+ * Moves leaders by requesting a planned move from each. A move takes a moment, because consumers first settle their
+ * deliveries and the delivery state is handed to the next leader. A leader that does not finish in time is replaced
+ * without a handover.
  */
 final class LeaderMover {
-    /** Longer than the time that a leader gives its consumers, with a commit and a command after it. */
+    /** Exceeds the time that a leader allows its consumers, plus a commit and a metadata command. */
     static final long HANDOVER_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** A queue pauses while it moves, and the pause grows with the number of queues that move with it. */
+    /** A queue pauses while it moves, and the pause grows with the number of queues in the batch. */
     private static final int MAX_BATCH_SIZE = 100;
 
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
@@ -32,7 +32,7 @@ final class LeaderMover {
     private final NodeClock clock;
     private final Consumer<Move.Step> moveRequester;
 
-    /** @param moveRequester asks the leader of a queue to begin a planned move; the request may be lost */
+    /** @param moveRequester requests a planned move from a queue's leader; the request may be lost */
     LeaderMover(MetadataStore store, SerialExecutor executor, NodeClock clock, Consumer<Move.Step> moveRequester) {
         this.store = store;
         this.executor = executor;
@@ -40,7 +40,7 @@ final class LeaderMover {
         this.moveRequester = moveRequester;
     }
 
-    /** Any thread. @return a stage that completes when each step took effect, was refused, or is obsolete */
+    /** Completes when every step has taken effect, been refused or become obsolete. May be called from any thread. */
     CompletionStage<Outcome> move(List<Move.Step> steps) {
         if (steps.size() <= MAX_BATCH_SIZE) {
             return moveBatch(steps);

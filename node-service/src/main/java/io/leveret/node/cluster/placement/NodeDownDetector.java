@@ -13,21 +13,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares the nodes that are recorded as live with those that are seen. For each recorded boot of a node:
+ * Detects nodes that are recorded as live but are no longer seen. Each recorded boot of a node has this state machine:
  *
  * <pre>
- * unseen --seen--> seen --not seen any more--> due --reported--> unseen
- *   ^               '--this node sees no majority: it may be the one that was cut off--.
- *   '----------------------------------------------------------------------------------'
- * unseen --not seen for the grace, doubled by each report--> due
- * any --a later boot of the node is seen, or it says that it cannot serve--> due
+ * unseen --seen--> seen --no longer seen--> due --reported--> unseen
+ *   ^               '--this node sees no majority, so it may be the isolated one--.
+ *   '-----------------------------------------------------------------------------'
+ * unseen --not seen for the grace period, which doubles with each report--> due
+ * any --a later boot of the node is seen, or it reports that it cannot serve--> due
  * </pre>
  *
- * <p>The grace counts only while this node is the Raft leader and the other one does not answer Raft. After a partition
- * a node can be elected before it sees who else is alive, because the parts of the cluster find each other one by one.
+ * <p>The grace period runs only while this node is the Raft leader and the other node does not respond to Raft. After a
+ * partition, a node can be elected before it sees which others are alive, because they reconnect one by one.
  *
- * <p>A node may be cut off from this node alone. After each report it returns with a NodeUp of its own. The doubled
- * grace makes such reports rare. Owned by the controller. Bound: one entry per node.
+ * <p>A node may be cut off from this node only. It then returns with its own NodeUp after each report, and doubling the
+ * grace period keeps such reports rare. Owned by the controller. Bound: one entry per node.
  */
 final class NodeDownDetector {
     private static final int MAX_DOUBLINGS = 5;
@@ -40,7 +40,7 @@ final class NodeDownDetector {
 
     private static final class NodeState {
         final long boot;
-        /** It is seen, or has vanished while this node saw a majority. */
+        /** Whether the node is seen, or disappeared while this node saw a majority. */
         boolean isSeen;
 
         boolean isAbsent;
@@ -58,9 +58,7 @@ final class NodeDownDetector {
         this.graceNanos = unseenGrace.toNanos();
     }
 
-    /**
-     * The nodes to report as down. Called often, even on nodes that report nothing, because it records who was seen.
-     */
+    /** Returns the nodes to report as down. Also called on non-leaders, to record which nodes are seen. */
     List<NodeDown> findDownNodes(ClusterImage image, long now) {
         List<NodeDown> downNodes = new ArrayList<>();
         isAnyAbsent = false;
@@ -119,12 +117,12 @@ final class NodeDownDetector {
         return now - state.absentSince >= graceNanos << Math.min(state.reportCount, MAX_DOUBLINGS);
     }
 
-    /** Whether some node was recorded as live and not seen at the last check. */
+    /** Whether the last check found a node that is recorded as live but not seen. */
     boolean isAnyAbsent() {
         return isAnyAbsent;
     }
 
-    /** Whether a report is still right: the boot is recorded as live and is not seen. */
+    /** Whether a report is still valid: the boot is recorded as live and is not seen. */
     boolean isStillAbsent(ClusterImage image, NodeDown report) {
         ClusterNode node = image.node(report.node());
         Long seenBoot = liveness.seenBoot(report.node());
@@ -134,12 +132,12 @@ final class NodeDownDetector {
                 && (seenBoot == null || seenBoot != report.boot());
     }
 
-    /** Whether the report rests on more than silence, which this node's own pause would also cause. */
+    /** Whether the process is known to have exited. Mere silence could also be caused by a pause of this node. */
     boolean isExitConfirmed(NodeDown report) {
         return liveness.hasExited(report.node(), report.boot());
     }
 
-    /** The node was recorded as down after a report. */
+    /** Called when a report has caused the node to be recorded as down. */
     void onReported(NodeDown report) {
         NodeState state = nodes.get(report.node());
         if (state != null && state.boot == report.boot()) {

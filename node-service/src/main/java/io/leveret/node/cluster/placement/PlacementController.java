@@ -39,33 +39,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the placement of queues, step by step, until it is what the policies ask for. It also records failed nodes as
- * down. It runs on every node, and acts only on the Raft leader.
+ * Moves each queue's placement step by step towards what its policy requires, and records failed nodes as down. Runs on
+ * every node, but acts only on the Raft leader.
  *
  * <pre>
- * metadata changes --collected--> check the affected queues --PlacementPlanner.nextStep--> commands --answered--> check
- * liveness changes ------------> NodeDownDetector --up-to-date read, still absent--> NodeDown
+ * metadata changes --batched--> check the affected queues --PlacementPlanner--> commands --completed--> check
+ * liveness changes -----------> NodeDownDetector --up-to-date read, still absent--> NodeDown
  * </pre>
  *
- * <p>The only state is the set of queues to check. After an outcome that is stale, unknown or lost with the Raft
- * leadership the queue is checked again. A queue has one step without an answer at a time. Owned by its executor.
- * Bounds: {@link #MAX_IN_FLIGHT_STEPS} steps without an answer, {@link #MAX_IN_FLIGHT_ADDS} of them additions,
- * {@link #QUEUES_PER_PASS} queues per turn, {@link #MAX_DIRTY_QUEUES}
- * queues to check (beyond it all queues are checked).
+ * <p>The only state is the set of queues to check. A queue is checked again if its outcome is stale, unknown, or lost
+ * with the Raft leadership. Each queue has at most one step in flight. Owned by its executor. Bounds:
+ * {@link #MAX_IN_FLIGHT_STEPS} steps in flight, of which {@link #MAX_IN_FLIGHT_ADDS} additions;
+ * {@link #QUEUES_PER_PASS} queues per pass; {@link #MAX_DIRTY_QUEUES} dirty queues, beyond which all queues are
+ * checked.
  */
 public final class PlacementController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementController.class);
-    /** Also the maximum per command, far below the size limit of a log entry. */
+    /** Maximum steps in flight, and so per command. Far below the size limit of a log entry. */
     static final int MAX_IN_FLIGHT_STEPS = 1_000;
     /** The event loops open, compare and synchronise new mirrors in order, so live traffic waits behind each batch. */
     static final int MAX_IN_FLIGHT_ADDS = 100;
-    /** A turn takes a few milliseconds, so the event loop can still serve its sockets. */
+    /** Limits a pass to a few milliseconds, so that the event loop can still serve its sockets. */
     static final int QUEUES_PER_PASS = 500;
 
     static final int MAX_DIRTY_QUEUES = 10_000;
 
     private static final long TICK_NANOS = Duration.ofSeconds(1).toNanos();
-    /** The interval while a node is absent. It is short, because clients may wait for a queue. */
+    /** Check interval while a node is absent. Short, because clients may be waiting for a queue. */
     private static final long ABSENCE_CHECK_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final long REBALANCER_TICK_NANOS = Duration.ofMillis(200).toNanos();
@@ -81,21 +81,21 @@ public final class PlacementController implements AutoCloseable {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private final Set<QueueName> dirtyQueues = new LinkedHashSet<>();
     private final Map<Long, PlacementStep> inFlightSteps = new HashMap<>();
-    /** Why queues cannot be planned. They stay where they are, and each check tries again. Read on any thread. */
+    /** Planning errors by queue. Such a queue is left unchanged, and retried at each check. Read from any thread. */
     private final Map<QueueName, String> failures = new ConcurrentHashMap<>();
 
     private final Set<NodeName> nodesBeingReported = new HashSet<>();
-    /** An event arrived that was not processed yet. Written on any thread. */
+    /** Set when an event was skipped, so that a full sweep is needed. Written from any thread. */
     private volatile boolean needsSweep = true;
 
-    /** The vhosts whose policies have changed since the last turn, with the definitions before that. */
+    /** The vhosts whose policies changed since the last pass, with the definitions before the change. */
     private final Map<VhostName, DefinitionsImage> definitionsBeforePolicyChange = new HashMap<>();
 
     private DefinitionsImage lastDefinitions = DefinitionsImage.EMPTY;
     private Map<String, List<NodeName>> lastZones = Map.of();
     private Set<String> lastMoveTasks = Set.of();
     private boolean isSweeping;
-    /** All queues up to this one were checked; null for none. */
+    /** The last queue that the current sweep has checked, or null if it has just started. */
     private @Nullable QueueName sweepCursor;
 
     private long lastSweepNanos;
@@ -105,9 +105,9 @@ public final class PlacementController implements AutoCloseable {
     private volatile boolean isClosed;
 
     /**
-     * Does nothing before {@link #start}.
+     * Creates a controller, which does nothing until {@link #start}.
      *
-     * @param plannedMoves asks the leader of a queue to begin a planned move; the request may be lost
+     * @param plannedMoves requests a planned move from a queue's leader; the request may be lost
      */
     public PlacementController(
             MetadataStore store,
@@ -128,7 +128,7 @@ public final class PlacementController implements AutoCloseable {
         store.addRaftLeaderListener(() -> executor.execute(this::checkLiveness));
     }
 
-    /** Starts the controller. Called once, on any thread. */
+    /** Starts the controller. Must be called only once, from any thread. */
     public void start() {
         executor.execute(() -> {
             isStarted = true;
@@ -145,29 +145,32 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Moves replicas and then leaders, so that the nodes hold and lead queues of a similar weight in sum. Works on any node.
+     * Moves replicas and then leaders, to even out the total queue weight that each node holds and leads. May run on
+     * any node.
      *
-     * @param weights how much each queue counts; one with 0 stays where it is
-     * @return the moves, once they are planned
+     * @param weights the weight of each queue; a queue with weight 0 is not moved
+     * @return a stage that completes once the moves are planned
      */
     public CompletionStage<RebalanceTracker> rebalance(ToLongFunction<QueueName> weights, boolean includeReplicas) {
         return rebalancer.start(weights, includeReplicas);
     }
 
-    /** Cancels the moves of replicas, and with them the rebalance of any node. @return their number */
+    /** Cancels all replica moves, and thereby any node's rebalance. @return the number of cancelled moves */
     public CompletionStage<Integer> cancelRebalance() {
         return rebalancer.cancel();
     }
 
-    /** Moves the leaders of these queues to this node, where it has a mirror in sync that the policy wants. Any thread. */
+    /**
+     * Moves the leaders of these queues to this node, if it has an in-sync mirror that the policy allows. Thread-safe.
+     */
     public void moveLeadersToLocalNode(List<QueueName> queues) {
         moveLeaders(queues, store.localNode());
     }
 
     /**
-     * The same as {@link #moveLeadersToLocalNode} for any node.
+     * Like {@link #moveLeadersToLocalNode}, for any target node.
      *
-     * @return the number of moves that were tried, when they have ended
+     * @return the number of attempted moves, once they have finished
      */
     public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName target) {
         ClusterImage image = store.cluster();
@@ -184,7 +187,9 @@ public final class PlacementController implements AutoCloseable {
         return plannedMoves.move(steps).thenApply(outcome -> steps.size());
     }
 
-    /** Why the next step of some queues cannot be planned, in a sentence each. Only the Raft leader knows. Any thread. */
+    /**
+     * Returns an error message for each queue that cannot be planned. Populated only on the Raft leader. Thread-safe.
+     */
     public Map<QueueName, String> failures() {
         return Map.copyOf(failures);
     }
@@ -238,7 +243,7 @@ public final class PlacementController implements AutoCloseable {
         schedulePass(settings.batchDelay().toNanos());
     }
 
-    /** The queues whose move has begun or ended. */
+    /** Marks the queues whose replica move has started or finished as dirty. */
     private void markMoveChanges(ClusterImage image) {
         Set<String> previous = lastMoveTasks;
         Set<String> current = Set.copyOf(ReplicaMove.tasks(image).keySet());
@@ -254,16 +259,16 @@ public final class PlacementController implements AutoCloseable {
                 });
     }
 
-    /** To match every queue with every policy again would make an import of many policies quadratic. */
+    /** Marks only the affected queues as dirty. Rematching every queue would make a large policy import quadratic. */
     private void markPolicyChanges() {
         definitionsBeforePolicyChange.forEach(
                 (vhost, previous) -> PolicyMatcher.affectedQueues(previous, lastDefinitions, vhost)
                         .forEach(queue -> dirtyQueues.add(queue.name())));
     }
 
-    /** Checks all queues, from the first. */
+    /** Starts a sweep over all queues. */
     private void startSweep() {
-        // Changes may have passed while another node was the Raft leader.
+        // Changes may have been missed while another node was the Raft leader.
         lastDefinitions = store.cluster().definitions();
         lastZones = store.cluster().zones();
         definitionsBeforePolicyChange.clear();
@@ -325,14 +330,14 @@ public final class PlacementController implements AutoCloseable {
                 .count();
         int capacity = Math.min(MAX_IN_FLIGHT_STEPS - inFlightSteps.size(), MAX_IN_FLIGHT_ADDS - (int) inFlightAdds);
         if (capacity <= 0) {
-            return; // the answers to these steps start the next turn
+            return; // completion of the in-flight steps triggers the next pass
         }
         ClusterImage image = store.cluster();
         ProposalBatch batch = new ProposalBatch(image);
         List<QueueName> queues = pollQueuesToCheck(image, Math.min(QUEUES_PER_PASS, capacity));
         for (QueueName queue : queues) {
             QueuePlacement placement = image.placement(queue);
-            // A queue with a step without an answer is checked again when the answer arrives.
+            // A queue with a step in flight is checked again when that step completes.
             if (placement != null && !inFlightSteps.containsKey(placement.incarnation())) {
                 recordPlanningResult(queue, FaultIsolation.runCatching(() -> batch.planNextStep(placement)));
             }
@@ -375,7 +380,7 @@ public final class PlacementController implements AutoCloseable {
         return queues;
     }
 
-    /** The proposals of one turn: one command for each kind of step. */
+    /** Collects the proposals of one pass into one command per kind of step. */
     private final class ProposalBatch {
         private final ClusterImage image;
         private final PlannedLoads loads;
@@ -417,7 +422,7 @@ public final class PlacementController implements AutoCloseable {
             }
         }
 
-        /** Counts a step that the image does not contain yet. */
+        /** Adds a step that is not in the image yet to the planned loads. */
         private void addToLoads(QueuePlacement placement, PlacementStep step) {
             NodeName leader = placement.leader();
             if (step instanceof PlacementStep.Add add && placement.replica(add.node()) == null) {
@@ -507,8 +512,9 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Asks the majority before a silent node is reported. A node that was frozen sees no other node when it wakes up. The
-     * answer tells it whether it is still the Raft leader. Meanwhile it also hears which nodes are alive.
+     * Proposes NodeDown. For a merely silent node it does a quorum read first, because a node that was frozen sees no
+     * peers when it wakes up. The read verifies that this node is still the Raft leader, and gives liveness information
+     * time to arrive.
      */
     private void reportNodeDown(NodeDown command) {
         (nodeDownDetector.isExitConfirmed(command)

@@ -14,36 +14,40 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a queue should be, and the next safe step towards that. Pure: it reads the metadata and the policy, and
- * keeps no state. So it needs no special case for events between two steps. The wanted placement of an existing queue:
+ * Computes a queue's desired placement, and the next safe step towards it. It depends only on the metadata and the
+ * policy and keeps no state, so events between two steps need no special handling. The desired placement of an existing
+ * queue is:
  *
  * <ul>
- *   <li>no mirroring: the leader where it is, no mirrors;
- *   <li>{@code desiredForAll}: every live node; the replica of a node that is down stays, and catches up when the node returns;
- *   <li>{@code exactly n}: the leader, and the nodes that {@link ZoneAwareSelector} chooses. It prefers the target of a
- *       {@link ReplicaMove}, then the oldest mirrors in sync, then the oldest others. A mirror that is down does not count,
- *       unless {@code ha-replace-lost} is false. It stays until enough others are in sync;
- *   <li>{@code nodes}: the listed nodes that are live. If none is live but one may return, everything stays. If the
- *       cluster has none of them, only the leader stays.
+ * <li>no mirroring: the current leader, without mirrors;
+ * <li>{@code desiredForAll}: every live node. A node that is down keeps its replica, which catches up when the node
+ *     returns;
+ * <li>{@code exactly n}: the leader, and the nodes that {@link ZoneAwareSelector} chooses. It prefers the target of a
+ *     {@link ReplicaMove}, then the oldest in-sync mirrors, then the oldest of the rest. A mirror that is down does not
+ *     count, unless {@code ha-replace-lost} is false. It is kept until enough others are in sync;
+ * <li>{@code nodes}: the listed nodes that are live. If none is live but one may return, nothing changes. If none is a
+ *     cluster member, only the leader remains.
  * </ul>
  *
- * <p>The order of steps: first add missing replicas. Then remove surplus ones, an in-sync replica only while more than
- * the wanted number are in sync, and a live one that has left the in-sync set only when all wanted ones are in it. Then
- * move the leader from an unwanted or draining node to a wanted mirror in sync.
- * Nothing happens while the queue has no leader, or while the leader may not commit yet. Otherwise an empty new replica
- * could be the only one left to promote. But a queue that {@linkplain QueuePlacement#isStuckLeaderless waits in vain} gets a
- * leader by force, as soon as all its replicas are live to be compared.
+ * <p>Missing replicas are added first. Surplus replicas are removed next: an in-sync one only while more than the
+ * desired number are in sync, and a live one that has left the in-sync set only once all desired replicas are in sync.
+ * Finally, the leader moves from an undesired or draining node to a desired in-sync mirror. No step is taken while the
+ * queue has no leader or the leader may not commit yet, because an empty new replica could otherwise become the only
+ * one left to promote. The exception is a queue that is
+ * {@linkplain QueuePlacement#isStuckLeaderless stuck without a leader}: a promotion is forced as soon as all its
+ * replicas are live and can be compared.
  */
 public final class PlacementPlanner {
     private PlacementPlanner() {}
 
     /**
-     * The placement that a policy asks for, given the current metadata.
+     * The placement that a policy requires, given the current metadata.
      *
-     * @param nodes live nodes that should hold the queue, the preferred leader first
-     * @param awaitedNodes nodes that are down and keep their replica
-     * @param requiredInSync the number of replicas in sync above which a surplus one can be removed
-     * @param leavingNodes live replicas that give way to another zone or to a move. They serve until all wanted ones are in sync.
+     * @param nodes live nodes that should hold the queue, preferred leader first
+     * @param awaitedNodes nodes that are down but keep their replica
+     * @param requiredInSync the number of in-sync replicas above which a surplus replica may be removed
+     * @param leavingNodes live replicas being replaced for zone spread or by a move. They serve until all desired ones
+     *     are in sync.
      */
     record DesiredPlacement(
             List<NodeName> nodes, Set<NodeName> awaitedNodes, int requiredInSync, List<NodeName> leavingNodes) {
@@ -56,7 +60,7 @@ public final class PlacementPlanner {
         }
     }
 
-    /** The next step of a queue. Null when the placement is as wanted, or when a mirror must first come into sync. */
+    /** Returns the queue's next step, or null if the placement is as desired or a mirror must synchronise first. */
     public static @Nullable PlacementStep nextStep(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
@@ -80,7 +84,7 @@ public final class PlacementPlanner {
         return newLeader == null ? null : new PlacementStep.Lead(newLeader);
     }
 
-    /** The placement of the queue when all its new mirrors are in sync: the leader first, nodes that are down last. */
+    /** Returns the queue's nodes once all new mirrors are in sync: the leader first, and nodes that are down last. */
     public static List<NodeName> targetNodes(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
@@ -96,7 +100,7 @@ public final class PlacementPlanner {
         return List.copyOf(nodes);
     }
 
-    /** The node among these that would take over from the leader; null if the leader stays. */
+    /** Returns the in-sync node that would take over from the leader, or null if the leader stays. */
     public static @Nullable NodeName successor(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, List<NodeName> inSync) {
         NodeName leader = queue.leader();
@@ -106,8 +110,9 @@ public final class PlacementPlanner {
     }
 
     /**
-     * Whether the leader must copy its backlog, even with manual synchronisation. A move needs that. So does a surplus replica
-     * after a lossy promotion: none is removed while one is abandoned, and a replica stays abandoned until it has all messages.
+     * Whether the leader must synchronise its mirrors even in manual sync mode. A replica move requires this. So does a
+     * surplus replica after a lossy promotion: no replica is removed while one is abandoned, and a replica stays
+     * abandoned until it has all messages.
      */
     public static boolean needsSync(PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy) {
         NodeName leader = queue.leader();
@@ -132,7 +137,7 @@ public final class PlacementPlanner {
                 .anyMatch(replica -> !replica.isInSync() && loads.canHoldQueues(replica.node()));
     }
 
-    /** Whether the steps of the queue lead to the end of this move, which is recorded in the metadata. */
+    /** Whether the queue's placement steps will complete this recorded move. */
     static boolean isMoveInProgress(
             PlannedLoads loads, QueuePlacement queue, @Nullable MirroringPolicy policy, ReplicaMove move) {
         NodeName leader = queue.leader();
@@ -185,7 +190,7 @@ public final class PlacementPlanner {
                 .thenComparing(replica -> !replica.isInSync());
         List<NodeName> live = queue.replicas().stream()
                 .filter(replica -> loads.canHoldQueues(replica.node()))
-                .sorted(byPreference) // the sort is stable, so the oldest comes first among equals
+                .sorted(byPreference) // the sort is stable, so the oldest comes first in a tie
                 .map(Replica::node)
                 .toList();
         List<NodeName> currentNodes = live.subList(0, Math.min(count, live.size()));
@@ -229,14 +234,14 @@ public final class PlacementPlanner {
         return new DesiredPlacement(nodes, Set.copyOf(downNodes), nodes.size());
     }
 
-    /** Nodes of the queue that are down and may return with their replica, the oldest first. */
+    /** Returns the queue's nodes that are down and may return with their replica, oldest first. */
     private static List<NodeName> downNodes(PlannedLoads loads, QueuePlacement queue) {
         List<NodeName> downNodes = new ArrayList<>(queue.nodes());
         downNodes.removeIf(node -> loads.canHoldQueues(node) || !loads.isDataNode(node));
         return downNodes;
     }
 
-    /** The youngest replica that may be removed now, or null. All wanted replicas exist, in sync or not. */
+    /** Returns the newest replica that may be removed now, or null. All desired replicas must exist. */
     private static @Nullable NodeName findRemovableReplica(
             PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
         if (!queue.abandoned().isEmpty()) {
@@ -256,8 +261,7 @@ public final class PlacementPlanner {
             }
             boolean isRemovable;
             if (!loads.isDataNode(node)) {
-                // A node that has become a witness never counts again, so its replica can go even if fewer than wanted
-                // remain.
+                // A witness never holds queues again, so its replica may be removed even if fewer than desired remain.
                 int feasibleCount =
                         desired.nodes().size() + desired.awaitedNodes().size();
                 isRemovable = desiredInSyncCount >= Math.min(desired.requiredInSync(), feasibleCount);
@@ -266,7 +270,7 @@ public final class PlacementPlanner {
             } else if (replicas.get(i).isInSync()) {
                 isRemovable = liveInSyncCount > desired.requiredInSync();
             } else {
-                // One that was in sync, or is leaving, has most messages and is back long before its successor.
+                // A formerly in-sync or leaving replica has most messages, and catches up long before its replacement.
                 boolean mayReturn =
                         replicas.get(i).leftAt() > 0 || desired.leavingNodes().contains(node);
                 isRemovable =
@@ -279,7 +283,7 @@ public final class PlacementPlanner {
         return null;
     }
 
-    /** The replica that should lead instead, or null. */
+    /** Returns the replica that should replace the leader, or null. */
     private static @Nullable NodeName findBetterLeader(
             PlannedLoads loads, NodeName leader, DesiredPlacement desired, List<NodeName> inSync) {
         List<NodeName> servingNodes = new ArrayList<>(desired.nodes());
@@ -295,7 +299,7 @@ public final class PlacementPlanner {
         Stream<NodeName> candidates =
                 inSyncNodes.stream().filter(node -> !node.equals(leader) && !loads.isDraining(node));
         if (isLeaderDesired) {
-            // The node is being drained, so its queues spread over the others.
+            // The node is draining, so spread its leaders over the other nodes.
             return candidates.min(Comparator.comparingInt(loads::leaderCount)).orElse(null);
         }
         return candidates.findFirst().or(() -> inSyncNodes.stream().findFirst()).orElse(null);

@@ -7,16 +7,15 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 
-/** One step of a queue towards its wanted placement. */
+/** One step towards a queue's desired placement. */
 public sealed interface PlacementStep {
-    /** Adds an empty replica on a node. */
     record Add(NodeName node) implements PlacementStep {
         public AddReplica.Step toCommandStep(QueuePlacement queue) {
             return new AddReplica.Step(queue.incarnation(), node, queue.version());
         }
     }
 
-    /** Makes the least behind replica the leader, whatever the policy says. */
+    /** Forces the most up-to-date replica to become the leader, regardless of the policy. */
     record Force() implements PlacementStep {
         public ForceLeader toCommand(QueuePlacement queue) {
             return new ForceLeader(queue.incarnation());
@@ -30,7 +29,6 @@ public sealed interface PlacementStep {
         }
     }
 
-    /** Removes the replica of a node. */
     record Remove(NodeName node) implements PlacementStep {
         public RemoveReplica.Step toCommandStep(QueuePlacement queue) {
             return new RemoveReplica.Step(queue.incarnation(), node, queue.version(), false);

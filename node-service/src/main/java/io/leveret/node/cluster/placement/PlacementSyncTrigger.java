@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has this node's leaders synchronise their mirrors where the placement {@linkplain PlacementPlanner#needsSync needs that}. It
- * repeats the request, because a leader forgets it when it sees nothing to copy. Owned by its executor, and ends with it. Bound: a
- * name for each local leader with an abandoned replica.
+ * Makes local leaders synchronise their mirrors when the placement {@linkplain PlacementPlanner#needsSync requires it}.
+ * The request is repeated, because a leader drops it if there is nothing to copy yet. Owned by its executor, and runs
+ * until that shuts down. Bound: one name per local leader with an abandoned replica.
  */
 public final class PlacementSyncTrigger {
     private static final long POLL_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
@@ -35,7 +35,7 @@ public final class PlacementSyncTrigger {
         this.syncAction = syncAction;
     }
 
-    /** @param syncAction does what {@code sync_queue} does */
+    /** @param syncAction triggers the equivalent of {@code sync_queue} */
     public static void start(MetadataStore store, SerialExecutor executor, Consumer<QueueName> syncAction) {
         PlacementSyncTrigger trigger = new PlacementSyncTrigger(store, executor, syncAction);
         store.addListener(trigger::onMetadataChanged);

@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of one image with their numbers of queues, including the steps that are already planned. So many queues
- * planned from one image spread as if they were planned one after the other. One thread.
+ * The number of leaders and replicas on each node of an image, including the steps planned so far. This lets queues
+ * that are planned from the same image spread as if they were placed one after another. Not thread-safe.
  */
 public final class PlannedLoads {
-    /** The node with the fewest queues first. Nodes in maintenance come last. */
+    /** Orders nodes by ascending replica count, with draining nodes last. */
     private final Comparator<NodeName> byReplicaCount = Comparator.comparing(this::isDraining)
             .thenComparingInt(this::replicaCount)
             .thenComparing(Comparator.naturalOrder());
@@ -25,7 +25,6 @@ public final class PlannedLoads {
     private final Map<NodeName, Integer> leaderDeltas = new HashMap<>();
     private final Map<NodeName, Integer> replicaDeltas = new HashMap<>();
 
-    /** The loads of an image, without planned steps. */
     public PlannedLoads(ClusterImage image) {
         this.image = image;
         this.eligibleNodes = image.nodes().values().stream()
@@ -34,12 +33,11 @@ public final class PlannedLoads {
                 .toList();
     }
 
-    /** The image from which the planning started. */
     public ClusterImage image() {
         return image;
     }
 
-    /** Nodes that may hold replicas, by name. */
+    /** Returns the nodes that may hold replicas, sorted by name. */
     List<NodeName> eligibleNodes() {
         return eligibleNodes;
     }
@@ -49,7 +47,7 @@ public final class PlannedLoads {
         return recorded != null && recorded.canHoldQueues();
     }
 
-    /** Whether the node holds queues, or may hold them again when it returns. */
+    /** Whether the node is a member and not a witness, so that it can hold queues now or when it returns. */
     boolean isDataNode(NodeName node) {
         ClusterNode recorded = image.node(node);
         return recorded != null && !recorded.isWitness();
@@ -76,7 +74,7 @@ public final class PlannedLoads {
         return byReplicaCount;
     }
 
-    /** Counts all replicas that a queue gains on its way to these nodes. */
+    /** Counts the replicas that a queue will gain to reach the target nodes. */
     public void recordTarget(QueuePlacement queue, List<NodeName> target) {
         target.stream().filter(node -> queue.replica(node) == null).forEach(this::recordReplicaAdded);
     }

@@ -24,13 +24,13 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans a rebalance, to show it in advance and to run it: first the replicas, then the leaders. Any thread. */
+/** Plans a rebalance for preview or execution: replica moves first, then leader moves. Thread-safe. */
 public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /**
-     * @param leaderMoves the moves of leaders that follow those of replicas
-     * @param newLeaders by incarnation, the last leader of each queue that gets another one
+     * @param leaderMoves the leader moves, which follow the replica moves
+     * @param newLeaders the final leader of each queue whose leader changes, by incarnation
      */
     record Plan(
             List<ReplicaMove> replicaMoves,
@@ -39,9 +39,9 @@ public final class RebalancePlanner {
             List<String> notes) {}
 
     /**
-     * The moves of a rebalance, sorted by their nodes.
+     * Returns a summary of a rebalance's moves, sorted by node.
      *
-     * @param weights how much each queue counts; one with 0 stays where it is
+     * @param weights the weight of each queue; a queue with weight 0 is not moved
      */
     public RebalancePlan preview(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
         Plan plan = plan(image, weights, includeReplicas);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The progress of a rebalance, which runs in the background. Any thread. */
+/** Tracks the progress of a background rebalance. Thread-safe. */
 public final class RebalanceTracker {
     final CompletableFuture<Boolean> completion = new CompletableFuture<>();
     final AtomicInteger replicasMoved = new AtomicInteger();
@@ -24,7 +24,7 @@ public final class RebalanceTracker {
         this.targetLeaders = plan.newLeaders();
     }
 
-    /** One that had nothing to do. */
+    /** Returns a completed rebalance that had nothing to do. */
     public static RebalanceTracker none() {
         RebalanceTracker tracker =
                 new RebalanceTracker(new RebalancePlanner.Plan(List.of(), List.of(), Map.of(), List.of()));
@@ -32,7 +32,7 @@ public final class RebalanceTracker {
         return tracker;
     }
 
-    /** The leaders are planned again when the replicas have moved, because that may take long. */
+    /** Updates the target leaders, which are replanned after the replica moves because those may take a long time. */
     void onLeadersReplanned(ClusterImage image, Map<Long, NodeName> remaining) {
         Map<Long, NodeName> updated = new HashMap<>(targetLeaders);
         updated.entrySet().removeIf(entry -> !hasTargetLeader(image, entry));
@@ -40,7 +40,7 @@ public final class RebalanceTracker {
         targetLeaders = updated;
     }
 
-    /** @param imageSupplier is asked last, so that a rebalance that has ended shows all its moves */
+    /** @param imageSupplier read last, so that a finished rebalance shows all its moves */
     public RebalanceProgress progress(Supplier<ClusterImage> imageSupplier) {
         boolean isFinished = completion.isDone();
         Map<Long, NodeName> targets = targetLeaders;
@@ -52,7 +52,7 @@ public final class RebalanceTracker {
                 targets.size(), movedCount, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes());
     }
 
-    /** A deleted queue needs no move. */
+    /** Whether the queue has its target leader, or has been deleted. */
     private static boolean hasTargetLeader(ClusterImage image, Map.Entry<Long, NodeName> leader) {
         QueuePlacement queue = image.placement(leader.getKey());
         return queue == null || queue.isLedBy(leader.getValue());

@@ -25,15 +25,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the rebalances that this node is asked for. It only records each {@link ReplicaMove} in the metadata, and removes the record
- * when the move is done or has become impossible. The placement controller takes the steps, so a move is as safe as a change of
- * policy, and is undone by the usual rules if this node fails.
+ * Runs the rebalances requested on this node. It only records each {@link ReplicaMove} in the metadata, and removes the
+ * record once the move is complete or impossible. The placement controller performs the steps, so a move is as safe as
+ * a policy change, and the normal rules roll it back if this node fails.
  *
- * <p>Owned by its executor. Bounds: one rebalance, which a later one replaces, and {@link #MAX_CONCURRENT_MOVES} moves at a time.
+ * <p>Owned by its executor. Bounds: one rebalance, which a newer one replaces, and {@link #MAX_CONCURRENT_MOVES}
+ * concurrent moves.
  */
 final class Rebalancer {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
-    /** Each move keeps one more copy of its queue on disk. */
+    /** Each move in progress keeps an extra copy of its queue on disk. */
     static final int MAX_CONCURRENT_MOVES = 32;
 
     private final MetadataStore store;
@@ -41,7 +42,7 @@ final class Rebalancer {
     private final LeaderMover leaderMover;
     private final RebalancePlanner planner = new RebalancePlanner();
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
-    /** Tasks whose removal is proposed, and not answered. */
+    /** Tasks with a release proposal in flight. */
     private final Set<String> tasksBeingReleased = new HashSet<>();
 
     private @Nullable ReplicaPhase replicaPhase;
@@ -52,7 +53,7 @@ final class Rebalancer {
         this.leaderMover = leaderMover;
     }
 
-    /** Any thread. See {@link PlacementController#rebalance}. */
+    /** Thread-safe. See {@link PlacementController#rebalance}. */
     CompletionStage<RebalanceTracker> start(ToLongFunction<QueueName> weights, boolean includeReplicas) {
         return store.clusterUpToDate().thenApply(image -> {
             RebalancePlanner.Plan plan = planner.plan(image, weights, includeReplicas);
@@ -76,7 +77,7 @@ final class Rebalancer {
         });
     }
 
-    /** Any thread. See {@link PlacementController#cancelRebalance}. */
+    /** Thread-safe. See {@link PlacementController#cancelRebalance}. */
     CompletionStage<Integer> cancel() {
         return store.clusterUpToDate().thenCompose(image -> {
             CompletableFuture<?>[] releases = ReplicaMove.tasks(image).entrySet().stream()
@@ -91,7 +92,7 @@ final class Rebalancer {
         return store.propose(new LeaveTask(task, owner.node(), owner.boot()));
     }
 
-    /** Called some times a second. */
+    /** Advances the current rebalance and releases finished tasks. Called several times a second. */
     void poll() {
         ClusterImage image = store.cluster();
         if (replicaPhase != null && replicaPhase.advance(image)) {
@@ -124,13 +125,13 @@ final class Rebalancer {
                         new PlannedLoads(image), queue, matchers.mirroring(image.definitions(), queue.queue()), move);
     }
 
-    /** A move whose task is proposed. */
+    /** A move whose task has been proposed. */
     private record StartedMove(ReplicaMove move, String task, CompletableFuture<?> proposal) {}
 
-    /** A rebalance while it moves replicas. */
+    /** The replica-moving phase of a rebalance. */
     private final class ReplicaPhase {
         final RebalanceTracker progress;
-        /** Tasks that this node has ended. If another one goes before its move is done, the rebalance is cancelled. */
+        /** Tasks that this node has released. If any other task disappears early, the rebalance was cancelled. */
         final Set<String> releasedTasks = new HashSet<>();
 
         private final ToLongFunction<QueueName> weights;
@@ -144,7 +145,7 @@ final class Rebalancer {
             this.pendingMoves = new LinkedHashSet<>(plan.replicaMoves());
         }
 
-        /** @return whether no replica is left to move */
+        /** Starts and finishes moves. Returns true when no replicas are left to move. */
         boolean advance(ClusterImage image) {
             startedMoves.values().removeIf(move -> move.proposal().isDone() && checkFinished(move));
             if (isCancelled) {
@@ -170,7 +171,7 @@ final class Rebalancer {
             return true;
         }
 
-        /** If another rebalance has the task, the proposal is refused, and this one waits for the same move. */
+        /** Claims the move's task. If another rebalance owns it, this one just waits for the same move. */
         private void claim(ClusterImage image, ReplicaMove move) {
             String task = move.taskName(image);
             if (task != null) {
@@ -187,7 +188,7 @@ final class Rebalancer {
         }
 
         private boolean checkFinished(StartedMove started) {
-            ClusterImage image = store.cluster(); // has the effect of the proposal
+            ClusterImage image = store.cluster(); // already reflects the proposal
             if (image.tasks().containsKey(started.task())) {
                 return false;
             }

@@ -18,8 +18,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the moves that spread the replicas of {@code exactly} and quorum queues evenly over the nodes. No move puts a queue into
- * fewer zones. The plan also completes the moves that wait for a synchronisation. Pure. One thread.
+ * Plans the moves that spread the replicas of {@code exactly} and quorum queues evenly over the nodes. No move reduces
+ * the number of zones that a queue spans. The plan includes pending moves that are waiting for synchronisation.
+ * Deterministic. Not thread-safe.
  */
 final class ReplicaBalancer {
     private final PlannedLoads loads;
@@ -29,9 +30,9 @@ final class ReplicaBalancer {
     private final List<PlannedQueue> queues = new ArrayList<>();
     private int immovableCount;
 
-    /** A queue, and its placement after the moves that are planned so far. */
+    /** A queue's placement before and after the moves planned so far. */
     private static final class PlannedQueue {
-        /** After the move that the queue is already waiting in, if any. */
+        /** Already includes the queue's pending move, if any. */
         QueuePlacement before;
 
         QueuePlacement after;
@@ -42,7 +43,7 @@ final class ReplicaBalancer {
         }
     }
 
-    /** The parameters are those of {@link LeaderBalancer#plan}. */
+    /** Computes the plan. See {@link LeaderBalancer#plan} for the parameters. */
     ReplicaBalancer(
             PlannedLoads loads,
             Collection<QueuePlacement> placements,
@@ -75,22 +76,23 @@ final class ReplicaBalancer {
         } while (moves.size() > previousMoveCount);
     }
 
-    /** In the order in which each queue must make them. */
+    /** Returns the moves, in the order in which each queue must perform them. */
     List<ReplicaMove> moves() {
         return moves;
     }
 
-    /** The placements after the moves. */
     List<QueuePlacement> resultingPlacements() {
         return queues.stream().map(queue -> queue.after).toList();
     }
 
-    /** The number of queues that cannot move now, because a replica is missing, down or unsynchronised. */
+    /** Returns the number of queues that cannot move now, because a replica is missing, down or unsynchronised. */
     int immovableCount() {
         return immovableCount;
     }
 
-    /** Plans the move that the queue is waiting in, if any. @return whether it then has its wanted replicas, all in sync */
+    /**
+     * Adds the queue's pending move, if any, to the plan. Returns whether all its desired replicas are then in sync.
+     */
     private boolean planPendingMove(PlannedQueue queue, MirroringPolicy policy) {
         QueuePlacement current = queue.before;
         NodeName leader = current.leader();
@@ -110,12 +112,12 @@ final class ReplicaBalancer {
                 && inSync.containsAll(desired.nodes());
     }
 
-    /** Plans the queue's most useful move, if one is worth it. A replica moves once at most, so the planning ends. */
+    /** Plans the queue's best move, if any is worthwhile. Each replica moves at most once, so planning terminates. */
     private void planBestMove(PlannedQueue queue) {
         List<NodeName> nodes = queue.after.nodes();
         long bestGap = LeaderBalancer.minLoadGap(weight(queue));
         ReplicaMove bestMove = null;
-        // Mirrors come first, because clients do not notice their move.
+        // Mirrors come first, because moving one is invisible to clients.
         for (NodeName from : nodes.stream()
                 .filter(queue.before::isInSync)
                 .sorted(Comparator.comparing(queue.after::isLedBy))

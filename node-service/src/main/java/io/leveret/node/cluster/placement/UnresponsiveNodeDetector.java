@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides on the Raft leader when a node has been silent for so long that synchronised mirrors take over its queues. For the
- * first half of that time it has not answered Raft, and for the second half neither Raft nor a probe on its link. Either alone
- * would mistake a slow disk or a busy event loop for silence. The second half is counted in checks, because a clock would also
- * count the pauses of this process. Pure; one thread.
+ * Decides, on the Raft leader, when a node has been unresponsive for long enough that in-sync mirrors take over its
+ * queues. The node must not have responded to Raft for the first half of the timeout, nor to Raft or link probes for
+ * the second half. Either signal alone would mistake a slow disk or a busy event loop for a failure. The second half is
+ * counted in checks, because a clock would include this process's own pauses. Deterministic. Not thread-safe.
  */
 public final class UnresponsiveNodeDetector {
 
@@ -27,7 +27,7 @@ public final class UnresponsiveNodeDetector {
         this.timeout = timeout;
     }
 
-    /** After this time without an answer to Raft, a node is probed. */
+    /** Returns how long a node may fail to respond to Raft before it is probed. */
     public Duration suspicionTimeout() {
         return timeout.dividedBy(2);
     }
@@ -37,15 +37,16 @@ public final class UnresponsiveNodeDetector {
     }
 
     /**
-     * Returns the nodes whose queues are due to be taken over. One that stays silent is due again and again.
+     * Returns the nodes whose queues should be taken over. A node that stays unresponsive is returned periodically.
      *
-     * @param readCounts the nodes under suspicion, each with a number that changes whenever anything arrives on its link
-     * @param unresponsiveVoters how many of the {@code voterCount} do not answer Raft, including those that are down
+     * @param readCounts the suspected nodes, each with a counter that changes whenever data arrives on its link
+     * @param unresponsiveVoters the number of {@code voterCount} that do not respond to Raft, including those that are
+     *     down
      */
     public List<NodeName> check(Map<NodeName, Long> readCounts, int unresponsiveVoters, int voterCount) {
         if (voterCount - unresponsiveVoters < Majority.of(voterCount)) {
-            // This node may be the one that hears nothing. If it can still send, the others would commit what it
-            // proposes.
+            // This node may be the one that receives nothing. If it can still send, the others would commit its
+            // proposals.
             suspects.clear();
             return List.of();
         }

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The rule for the nodes of an {@code exactly} or quorum queue. Each next replica goes to the zone with the fewest of the queue's
- * replicas. Within that, a node that has a replica comes first, and then the node with the fewest queues. A node without a zone
- * shares none, so without zones only the second part is left. Pure.
+ * Selects the nodes of an {@code exactly} or quorum queue. Each replica goes to the zone with the fewest of the queue's
+ * replicas. Ties go to a node that already has a replica, and then to the node with the fewest queues. A node without a
+ * zone counts as its own zone, so without zones only the tie-breakers apply. Deterministic.
  */
 final class ZoneAwareSelector {
     private ZoneAwareSelector() {}
 
     /**
-     * @param fixedNodes nodes that hold the queue in any case
-     * @param preferred nodes that go before others of an equal zone, the best first
-     * @return up to {@code count} further nodes
+     * @param fixedNodes nodes that hold the queue regardless
+     * @param preferred nodes that win a tie between zones, best first
+     * @return up to {@code count} additional nodes
      */
     static List<NodeName> choose(PlannedLoads loads, List<NodeName> fixedNodes, List<NodeName> preferred, int count) {
         List<NodeName> selected = new ArrayList<>(fixedNodes);
@@ -36,7 +36,7 @@ final class ZoneAwareSelector {
                             otherCandidates.stream()
                                     .filter(node -> preferredCandidates.isEmpty() || mayDisplaceReplica(loads, node)))
                     .min(Comparator.comparingInt(
-                            node -> countInSameZone(loads, node, selected))) // the first among equals
+                            node -> countInSameZone(loads, node, selected))) // the first wins a tie
                     .orElseThrow();
             selected.add(next);
             preferredCandidates.remove(next);
@@ -45,12 +45,15 @@ final class ZoneAwareSelector {
         return selected.subList(fixedNodes.size(), selected.size());
     }
 
-    /** A node that has just joined has not announced its zone yet, and a drained one is about to stop. */
+    /**
+     * Whether the node may displace an existing replica. A new node has not announced its zone yet, and a draining one
+     * is about to stop.
+     */
     private static boolean mayDisplaceReplica(PlannedLoads loads, NodeName node) {
         return loads.zone(node) != null && !loads.isDraining(node);
     }
 
-    /** How many of the other nodes are in the node's zone. */
+    /** Returns how many of the other nodes are in the node's zone. */
     static int countInSameZone(PlannedLoads loads, NodeName node, Collection<NodeName> others) {
         String zone = loads.zone(node);
         int count = 0;

@@ -1,4 +1,4 @@
-/** The placement of replicas: which nodes should hold a queue, and the next safe step towards that. */
+/** Replica placement: decides which nodes should hold each queue, and the next safe step to get there. */
 @NullMarked
 package io.leveret.node.cluster.placement;
 

@@ -6,24 +6,27 @@ import io.leveret.node.cluster.metadata.AppliedEntry;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Whose metadata has the same history as this node's, and whose contradicts it. Pure. One thread. */
+/** Tracks which peers' metadata histories match or contradict this node's. Deterministic. Not thread-safe. */
 final class HistoryComparison {
     private final Set<NodeName> matching = new HashSet<>();
     private final Set<NodeName> contradicting = new HashSet<>();
 
-    /** What follows for this node. */
+    /** The result of the comparison for this node. */
     enum Verdict {
-        /** Too few have answered. */
+        /** Too few peers have responded. */
         OPEN,
         /** A majority has the same history. */
         CONFIRMED,
-        /** Some contradict, and neither side has a majority. Neither may serve. */
+        /** Some peers contradict this node, and neither side has a majority, so neither may serve. */
         DISPUTED,
-        /** A majority has another history. */
+        /** A majority has a different history. */
         OUTVOTED
     }
 
-    /** Begins a round of questions. A contradiction stands until its node has a new link, because a node does not unlearn. */
+    /**
+     * Starts a new round. A contradiction persists until its node opens a new link, because applied entries are never
+     * undone.
+     */
     void startRound() {
         matching.clear();
     }
@@ -36,7 +39,7 @@ final class HistoryComparison {
         }
     }
 
-    /** The peer may have given up its metadata since. */
+    /** Called on a new link. Clears the contradiction, because the peer may have discarded its metadata since. */
     void onLinkUp(NodeName peer) {
         contradicting.remove(peer);
     }

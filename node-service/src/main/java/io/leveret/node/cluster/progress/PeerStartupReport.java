@@ -3,28 +3,28 @@ package io.leveret.node.cluster.progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node knows of another one that is about to start. It answers in any state.
+ * A peer's view of a node that is about to start. The peer responds regardless of its own state.
  *
- * @param clusterId of the node that answers; null if it has none
- * @param seen the highest mark that it knows of the node that asks
- * @param isMember of the node that asks, as {@code isVoter}. Both count only in the state {@code SERVING}
+ * @param clusterId the responder's cluster id, or null if it has none
+ * @param seen the requester's highest progress mark that the responder has seen
+ * @param isMember whether the requester is a member. Like {@code isVoter}, valid only in state {@code SERVING}.
  */
 public record PeerStartupReport(
         @Nullable String clusterId, int generation, State state, ProgressMark seen, boolean isMember, boolean isVoter) {
 
-    /** How much the node that answers can tell. */
+    /** The responder's state, which determines how reliable the report is. */
     public enum State {
-        /** It has no metadata, and so no vote. */
+        /** The responder has no metadata, and therefore no vote. */
         EMPTY,
-        /** It has metadata, and its broker does not run. */
+        /** The responder has metadata, but its broker is not running. */
         STOPPED,
-        /** Its broker runs without a majority. */
+        /** The responder's broker is running without a majority. */
         WAITING,
-        /** It has a majority, so its metadata is up to date. */
+        /** The responder has a majority, so its metadata is up to date. */
         SERVING
     }
 
-    /** In place of the answer of a node that cannot give one, such as a node of 0.3.0. */
+    /** Returns a placeholder for a peer that cannot provide a report, such as one that runs release 0.3.0. */
     public static PeerStartupReport placeholder(String clusterId) {
         return new PeerStartupReport(clusterId, -1, State.WAITING, ProgressMark.NONE, false, false);
     }

@@ -42,10 +42,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges marks with the peers, and compares this node's applied metadata with theirs. A round asks all members: after a
- * change of the metadata, for a new link, at a planned stop, and otherwise every few seconds. An idle node writes nothing.
+ * Exchanges progress marks with the peers, and compares this node's applied metadata with theirs. A round queries all
+ * members. It runs after a metadata change, on a new link, on a clean shutdown, and otherwise every few seconds. An
+ * idle node writes nothing.
  *
- * <p>It has a thread of its own, because a mark must be on disk before it is shown. Bound: one round at a time.
+ * <p>Runs on its own thread, because a mark must be on disk before it is sent. Bound: one round at a time.
  */
 public final class ProgressExchange implements PeerListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressExchange.class);
@@ -85,10 +86,9 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private boolean isDisputed;
 
     /**
-     * Stores the first mark of this boot.
+     * Creates the exchange, and persists the first mark of this boot.
      *
-     * @param journalPosition rises when the journal has stored something
-     * @param dataDirectory the data folder
+     * @param journalPosition increases whenever the journal stores something
      */
     public ProgressExchange(
             RatisMetadataStore store,
@@ -123,7 +123,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         worker = Worker.start("progress", this::step, faultHandler);
     }
 
-    /** Completes when a majority has applied what this node had applied before its start. */
+    /** Completes when a majority has applied everything that this node had applied before it started. */
     public CompletionStage<?> whenConfirmed() {
         runOnWorker(() -> isRoundRequested = true);
         return confirmed;
@@ -134,7 +134,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         return outvoted;
     }
 
-    /** The node stops. Completes within seconds, when new marks of the peers are stored. */
+    /** Runs a final round on shutdown. Completes within seconds, once the peers' new marks are stored. */
     public CompletionStage<?> runFinalRound() {
         CompletableFuture<Boolean> completion = new CompletableFuture<>();
         runOnWorker(() -> {
@@ -190,8 +190,8 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     /**
-     * Notes the last applied entry. A node can get another history only after a pause, so of entries that follow each other
-     * closely the last one is enough.
+     * Records the last applied entry. Histories can diverge only after a pause, so the last entry of a burst is
+     * sufficient.
      */
     private void sampleAppliedEntry(long now) {
         long index = store.lastApplied().index();
@@ -216,7 +216,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     private void startRound() {
-        // A forced start begins a new history.
+        // A forced boot starts a new history.
         unconfirmed.removeIf(entry -> entry.generation() != log.generation());
         List<AppliedEntry> entries = List.copyOf(unconfirmed);
         List<CompletableFuture<Boolean>> waiters = List.copyOf(finalRoundWaiters);
@@ -263,7 +263,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             List<AppliedEntry> entries, List<CompletableFuture<Boolean>> waiters, HistoryComparison.Verdict verdict) {
         isRoundInFlight = false;
         if (verdict == HistoryComparison.Verdict.CONFIRMED) {
-            // The last one stays: the majority of today may be gone tomorrow.
+            // Keep the last entry, because the current majority may be lost later.
             unconfirmed.removeAll(entries.subList(0, Math.max(0, entries.size() - 1)));
             confirmed.complete(true);
         } else if (verdict == HistoryComparison.Verdict.OUTVOTED) {
@@ -289,7 +289,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
                     .removeIf(node ->
                             !store.cluster().isMember(node) && !store.voters().contains(node));
         }
-        // A node that is alone has nobody to compare with.
+        // A single node has no peers to compare with.
         if (!peerMarks.isEmpty()) {
             trySave();
         }
@@ -298,7 +298,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
 
     private CompletionStage<ByteBuffer> handleRequest(NodeName peer, ByteBuffer request) {
         RecordReader in = toReader(request);
-        // The peer stops. A new mark tells each snapshot that was taken before.
+        // Set if the peer is stopping. Issuing a new mark makes any earlier disk snapshot detectable as stale.
         boolean isPeerStopping = in.getFlag();
         List<AppliedEntry> peerEntries = ProgressFile.readEntries(in);
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();

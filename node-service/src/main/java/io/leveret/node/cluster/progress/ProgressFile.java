@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file in which a node keeps its own mark and those of its peers: see docs/internals/formats.md. Immutable.
+ * Contents of the file that stores the progress marks of a node and its peers. See docs/internals/formats.md.
+ * Immutable.
  *
- * @param unconfirmed entries of the metadata log that this node has applied, and has not yet compared with a majority
+ * @param unconfirmed metadata log entries that this node has applied, but not yet compared with a majority
  */
 public record ProgressFile(
         ProgressMark localMark, Map<NodeName, ProgressMark> peerMarks, List<AppliedEntry> unconfirmed) {
@@ -33,7 +34,7 @@ public record ProgressFile(
         return new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("progress"));
     }
 
-    /** A damaged file counts as missing. That is safe: the peers then take the folder for one that was set back. */
+    /** Treats a corrupt file as missing. That is safe, as the peers then consider the directory rolled back. */
     public static ProgressFile read(Path dataDirectory) throws IOException {
         try {
             return file(dataDirectory)
@@ -90,7 +91,10 @@ public record ProgressFile(
         file(dataDirectory).write(out.finishWithChecksum());
     }
 
-    /** The mark of a folder that was last used in this boot. Release 0.3.0 raises the boot and leaves this file alone. */
+    /**
+     * Returns the mark of a directory last used in the given boot. Release 0.3.0 raises the boot without updating this
+     * file.
+     */
     public ProgressMark localMarkForBoot(long boot) {
         return localMark.boot() == boot ? localMark : new ProgressMark(boot, 0);
     }

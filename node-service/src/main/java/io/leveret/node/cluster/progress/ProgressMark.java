@@ -4,13 +4,13 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 
 /**
- * How far a data folder has come. A mark is on the disk before a peer sees it, so a folder with a lower mark than a peer
- * remembers was set back, or another folder has served since.
+ * A high-water mark of a data directory's progress. A mark is on disk before any peer sees it. If a directory's mark is
+ * lower than a peer has recorded, it was therefore rolled back, or another directory has served since.
  *
- * @param count rises within a boot, whenever a peer asks after the journal or the metadata has changed
+ * @param count incremented within a boot whenever a peer queries after the journal or the metadata has changed
  */
 public record ProgressMark(long boot, long count) implements Comparable<ProgressMark> {
-    /** Below all others. */
+    /** Lower than any other mark. */
     public static final ProgressMark NONE = new ProgressMark(0, 0);
 
     static ProgressMark read(RecordReader in) {

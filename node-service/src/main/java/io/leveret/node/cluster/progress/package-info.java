@@ -1,4 +1,4 @@
-/** How far each node has come, as its peers remember it: see docs/operating/recovery.md. */
+/** Detects stale data directories from the progress marks that peers record. See docs/operating/recovery.md. */
 @NullMarked
 package io.leveret.node.cluster.progress;
 

@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** The part of its metadata log that a node has applied, for the comparison with other nodes. Any thread; it may read the disk. */
+/** The applied prefix of this node's metadata log, for comparison with other nodes. Thread-safe. May read from disk. */
 public final class AppliedLog {
     private final RatisMetadataStore store;
 
@@ -18,7 +18,7 @@ public final class AppliedLog {
         this.store = store;
     }
 
-    /** The entry at a point that this node has applied; null if the log does not reach back so far. */
+    /** Returns the applied entry at an index, or null if the log no longer contains it. */
     public @Nullable AppliedEntry entryAt(long index) {
         RaftServer.Division division = store.raft().division();
         try {
@@ -29,7 +29,7 @@ public final class AppliedLog {
             }
             CRC32C checksum = new CRC32C();
             ByteBuffer commands = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-            // The commands end with their own CRC, and the CRC over both is the same for all.
+            // Exclude the commands' trailing CRC, because a CRC over data plus its own CRC is constant.
             checksum.update(commands.limit(Math.max(commands.position(), commands.limit() - Integer.BYTES)));
             return new AppliedEntry(generation(), entry.getTerm(), index, (int) checksum.getValue());
         } catch (IOException | IllegalStateException e) {
@@ -37,7 +37,6 @@ public final class AppliedLog {
         }
     }
 
-    /** The generation of the Raft group. */
     public int generation() {
         return store.formation().generation();
     }
@@ -57,7 +56,7 @@ public final class AppliedLog {
             }
             boolean isAhead = entry.index() > lastApplied.getIndex();
             AppliedEntry localEntry = isAhead ? null : entryAt(entry.index());
-            // The terms in one log never fall.
+            // Terms never decrease within a log.
             if (isAhead
                     ? entry.term() < lastApplied.getTerm()
                     : entry.term() > lastApplied.getTerm() || (localEntry != null && !localEntry.equals(entry))) {

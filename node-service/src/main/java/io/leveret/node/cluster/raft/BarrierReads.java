@@ -11,13 +11,14 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up-to-date reads. A barrier is a Raft read that returns when this node has applied everything agreed before it. One
- * barrier at a time serves all requests that came before it was sent, so a thousand clients that miss the same queue
- * cost one or two. Steps run on the worker of the store, {@link #request} on any thread. Bound: one request per caller.
+ * Implements linearizable reads. A barrier is a Raft read that returns once this node has applied everything committed
+ * before it. One barrier at a time serves all requests that arrived before it was sent, so a thousand clients that miss
+ * the same queue cost only one or two reads. Steps run on the store's worker; {@link #request} is thread-safe. Bound:
+ * one request per caller.
  */
 final class BarrierReads {
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
-    /** Longer than most writes with their fsync. Each further wait takes twice as long. */
+    /** Initial delay before nudging the leader, which then doubles. Longer than most writes, including their fsync. */
     private static final long INITIAL_NUDGE_NANOS = Duration.ofMillis(10).toNanos();
 
     private final LocalRaftServer raft;
@@ -43,7 +44,7 @@ final class BarrierReads {
         return request(new CompletableFuture<>(), now);
     }
 
-    /** Completes the given answer, and returns it. */
+    /** Requests a barrier that completes the given future, and returns that future. */
     CompletableFuture<@Nullable Void> request(CompletableFuture<@Nullable Void> future, long now) {
         Waiter waiter = new Waiter(future, now + timeoutNanos);
         queuedWaiters.add(waiter);
@@ -53,7 +54,7 @@ final class BarrierReads {
         return waiter.future;
     }
 
-    /** @return nanoseconds until the next step may have work, or null when nobody waits */
+    /** Advances the reads. Returns the nanoseconds until the next step is due, or null if no request is pending. */
     @Nullable
     Long step(long now) {
         CompletableFuture<RaftClientReply> barrier = inFlightBarrier;
@@ -86,13 +87,13 @@ final class BarrierReads {
         return currentWaiters.isEmpty() && queuedWaiters.isEmpty() ? null : nudgeIfDue(now);
     }
 
-    /** The next step sends another barrier in place of the one that is under way. */
+    /** Abandons the barrier in flight, so that the next step sends a new one. */
     void resend(long now) {
         inFlightBarrier = null;
         nextAttempt = now;
     }
 
-    /** @return nanoseconds until the next step may have work */
+    /** Nudges the leader if that is due. Returns the nanoseconds until the next step is due. */
     private long nudgeIfDue(long now) {
         if (inFlightBarrier == null) {
             return RETRY_NANOS;
@@ -116,7 +117,7 @@ final class BarrierReads {
         return true;
     }
 
-    /** Fails all requests that wait. Called after the last step. */
+    /** Fails all pending requests. Called after the last step. */
     void close() {
         isClosed = true;
         currentWaiters.forEach(BarrierReads::failAsStopping);

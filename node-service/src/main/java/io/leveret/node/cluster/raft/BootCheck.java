@@ -5,11 +5,11 @@ import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import java.io.IOException;
 
-/** Compares a starting node with what the cluster has recorded of it, because a boot must never be used twice. */
+/** Checks a starting node's boot number against the cluster's record, because a boot must never be reused. */
 public final class BootCheck {
     private BootCheck() {}
 
-    /** This start cannot go on, but the next one can. */
+    /** Thrown when this start cannot continue, but the next one can. */
     public static final class BootTooLowException extends IOException {
         BootTooLowException(String message) {
             super(message);
@@ -17,9 +17,9 @@ public final class BootCheck {
     }
 
     /**
-     * Raises the stored boot above the recorded one if it is too low. That counts from the next start on.
+     * Fails if the boot is too low, after raising the stored boot above the recorded one for the next start.
      *
-     * @param hadLog whether the data folder belonged to this cluster before this start
+     * @param hadLog whether the data directory belonged to this cluster before this start
      */
     static void verifyBoot(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
             throws IOException {

@@ -6,11 +6,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this node stands for election because the process of the Raft leader has ended. The voters stand one after
- * another, in the order of their names, because they would split the votes otherwise. Owned by one thread.
+ * Decides when this node stands for election after the Raft leader's process has exited. Voters stand one after another
+ * in name order, to avoid split votes. Not thread-safe.
  */
 final class EarlyElectionTimer {
-    /** An election takes less on a quiet machine. */
+    /** Delay between successive candidates. Longer than an election takes on an idle machine. */
     private static final long STAGGER_NANOS = Duration.ofMillis(300).toNanos();
 
     private @Nullable NodeName exitedNode;
@@ -25,7 +25,7 @@ final class EarlyElectionTimer {
         return exitedNode != null;
     }
 
-    /** @param leader the Raft leader as this node knows it; null: there is an election already */
+    /** Whether it is this node's turn to stand. @param leader the Raft leader, or null during an election */
     boolean checkDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
         NodeName exited = exitedNode;
         if (exited == null) {

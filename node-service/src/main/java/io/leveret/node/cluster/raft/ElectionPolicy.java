@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * When this node votes, and when it stands for election. Raft wants a node to vote whatever its own log says about its
- * membership, because a change of voters that was interrupted may need that vote (Ongaro, "Consensus: Bridging Theory and
- * Practice", section 4.1). In Ratis a node that is joining refuses to vote, and one that is leaving ends itself
- * with its first election. Then a cluster of two never has a leader again. So here every node votes, and only a voter
- * stands. Any thread.
+ * Controls when this node votes and when it stands for election. Raft requires a node to vote regardless of what its
+ * own log says about its membership, because an interrupted configuration change may need that vote (Ongaro,
+ * "Consensus: Bridging Theory and Practice", section 4.1). In Ratis, a joining node refuses to vote, and a leaving node
+ * shuts down at its first election, which leaves a two-node cluster permanently leaderless. This class therefore lets
+ * every node vote, and only voters stand. Thread-safe.
  */
 final class ElectionPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionPolicy.class);
@@ -27,7 +27,7 @@ final class ElectionPolicy {
     private volatile boolean isLearner;
     private volatile boolean isElectionEnabled = true;
 
-    /** @param newDivision this node's part of the group; null while it has none */
+    /** @param newDivision this node's Ratis division, or null if it has none yet */
     void start(RaftServer.@Nullable Division newDivision) {
         division = newDivision;
         updateEligibility();
@@ -40,13 +40,13 @@ final class ElectionPolicy {
         }
     }
 
-    /** A learner does not stand, although the older part of its log may have its name as that of a voter. */
+    /** Sets whether this node is a learner, which never stands, even if older log entries list it as a voter. */
     void setLearner(boolean learner) {
         isLearner = learner;
         updateEligibility();
     }
 
-    /** The voters may have changed. */
+    /** Pauses or resumes elections as needed. Called whenever the voters may have changed. */
     void updateEligibility() {
         RaftServer.Division localDivision = division;
         if (localDivision == null || isElectionEnabled == isEligible(localDivision)) {
@@ -71,8 +71,8 @@ final class ElectionPolicy {
     }
 
     /**
-     * Stands for election now, and not only when the leader has been silent for a while. Ratis has this for a leader that
-     * hands over to this node.
+     * Starts an election immediately instead of waiting for the timeout, using Ratis's mechanism for leadership
+     * transfer.
      */
     void startElectionNow() {
         RaftServer.Division localDivision = division;

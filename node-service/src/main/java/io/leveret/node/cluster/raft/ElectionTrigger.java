@@ -13,15 +13,16 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts an election as soon as the Raft leader has ended, or has been silent for the election timeout. {@link EarlyElectionTimer}
- * orders the voters in the first case. Steps run on the worker of the store, {@link #onProcessExited} on any thread.
+ * Starts an election as soon as the Raft leader has exited, or has been silent for the election timeout. In the first
+ * case, {@link EarlyElectionTimer} staggers the voters. Steps run on the store's worker; {@link #onProcessExited} is
+ * thread-safe.
  */
 final class ElectionTrigger implements AutoCloseable {
 
-    /** After a pause of all nodes, the leader's heartbeat arrives within this time. Also the pause between two pre-votes. */
+    /** Interval between pre-vote rounds. Also allows the leader's heartbeat to arrive after all nodes were paused. */
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** Two voters that ask at the same moment reset each other's timer, and neither stands. */
+    /** Staggers the voters. Two simultaneous pre-votes would reset each other's timer, and neither node would stand. */
     private static final long STAGGER_NANOS = Duration.ofMillis(30).toNanos();
 
     private final LocalRaftServer raft;
@@ -33,10 +34,10 @@ final class ElectionTrigger implements AutoCloseable {
     private final PreVoteRequester preVotes = new PreVoteRequester();
     private volatile boolean isSilenceDetectionEnabled;
     private @Nullable PreVoteState preVoteState;
-    /** The leader cannot have been silent for the timeout before this time. */
+    /** The earliest time at which the leader can have been silent for the timeout. */
     private long nextCheckAt;
 
-    /** One silence of one leader. */
+    /** Pre-vote state for one period of leader silence. */
     private static final class PreVoteState {
         final RaftPeerId leader;
         final Set<RaftPeerId> grantedVoters = ConcurrentHashMap.newKeySet();
@@ -57,7 +58,7 @@ final class ElectionTrigger implements AutoCloseable {
         this.wakeWorker = wakeWorker;
     }
 
-    /** Without this, a silent leader is left to the timer of Ratis. */
+    /** Enables silence detection. Otherwise only Ratis's own timer detects a silent leader. */
     void enableSilenceDetection() {
         isSilenceDetectionEnabled = true;
     }
@@ -67,7 +68,7 @@ final class ElectionTrigger implements AutoCloseable {
         wakeWorker.run();
     }
 
-    /** @return nanoseconds until the next step may have work */
+    /** Starts an election if one is due. Returns the nanoseconds until the next step is due. */
     long step(long now, Supplier<Set<NodeName>> voters) {
         for (NodeName node = exitedNodes.poll(); node != null; node = exitedNodes.poll()) {
             earlyElection.onProcessExited(node, now);

@@ -12,14 +12,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a follower apply an entry as soon as any node has applied it. Ratis would tell the follower of the commit only with
- * its next message, and to ask for one costs more than the entry itself. This is safe, because two logs that have an entry
- * with the same index and term are equal up to it (Ongaro and Ousterhout, "Raft", section 5.3).
+ * Lets a follower apply an entry as soon as any node has applied it. Ratis would announce the commit only with its next
+ * message, and requesting one costs more than the entry itself. This is safe, because two logs that contain an entry
+ * with the same index and term are identical up to that entry (Ongaro and Ousterhout, "Raft", section 5.3).
  *
- * <p>Steps run on the worker of the store, all else on any thread. Bound: one entry per caller.
+ * <p>Steps run on the store's worker; the other methods are thread-safe. Bound: one entry per caller.
  */
 final class FollowerCommitAdvancer {
-    /** A node that has not got the entry by then asks the Raft leader. */
+    /** If the entry has not arrived within this time, the node falls back to a barrier read. */
     private static final long FALLBACK_DELAY_NANOS = Duration.ofMillis(50).toNanos();
 
     private record Waiter(LogPosition position, long deadline, CompletableFuture<@Nullable Void> future) {}
@@ -29,23 +29,23 @@ final class FollowerCommitAdvancer {
     private volatile LogPosition lastApplied = new LogPosition(0, 0, -1);
     private volatile boolean isClosed;
 
-    /** @param wakeWorker asks for a step */
+    /** @param wakeWorker triggers a step */
     FollowerCommitAdvancer(Runnable wakeWorker) {
         this.wakeWorker = wakeWorker;
     }
 
-    /** The last entry that this node has applied. */
+    /** Returns the last entry that this node has applied. */
     LogPosition applied() {
         return lastApplied;
     }
 
-    /** This node has applied an entry, and its listeners know it. */
+    /** Records that an entry has been applied and its listeners have been notified. */
     void applied(LogPosition position) {
         lastApplied = position;
         completeAppliedWaiters();
     }
 
-    /** Completes when this node has applied the entry. Fails as an up-to-date read does. */
+    /** Completes when this node has applied the entry. Fails under the same conditions as a barrier read. */
     CompletableFuture<@Nullable Void> whenApplied(LogPosition position, long now) {
         Waiter waiter = new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>());
         waiters.add(waiter);
@@ -68,14 +68,14 @@ final class FollowerCommitAdvancer {
         }
     }
 
-    /** More of the log may be on disk. */
+    /** Called when more of the log may have been written to disk. */
     void onLogWritten() {
         if (!waiters.isEmpty()) {
             wakeWorker.run();
         }
     }
 
-    /** @return nanoseconds until the next step may have work, or null when nobody waits */
+    /** Commits awaited entries. Returns the nanoseconds until the next step is due, or null if there are no waiters. */
     @Nullable
     Long step(RaftServer.@Nullable Division division, int generation, BarrierReads barrierReads, long now) {
         for (Waiter waiter : waiters) {
@@ -92,7 +92,7 @@ final class FollowerCommitAdvancer {
         return waiters.isEmpty() ? null : FALLBACK_DELAY_NANOS;
     }
 
-    /** Fails all that wait, now or later. */
+    /** Fails all current and future waiters. */
     void close() {
         isClosed = true;
         for (Waiter waiter = waiters.poll(); waiter != null; waiter = waiters.poll()) {
@@ -100,13 +100,13 @@ final class FollowerCommitAdvancer {
         }
     }
 
-    /** Does what Ratis does when the leader tells a commit. Ratis commits no more than is on this disk. */
+    /** Advances the commit index as if the leader had announced it. Ratis caps it at the local durable index. */
     static void commit(RaftServer.Division division, TermIndex entry) {
         RaftLog log = division.getRaftLog();
         if (log.getLastCommittedIndex() >= entry.getIndex()) {
             return;
         }
-        // Ratis changes its role under this lock. A leader must find its commits itself.
+        // Ratis changes its role under this lock. A leader must determine its own commit index.
         synchronized (division) {
             if (!division.getInfo().isLeader()
                     && division.getInfo().isAlive()

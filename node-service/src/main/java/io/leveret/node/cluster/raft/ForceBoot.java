@@ -30,15 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets one surviving node continue without a majority. Commands that only other nodes had are lost. So the cluster gets
- * a new generation, which is part of all new ids and of the name of the Raft group. The other nodes return by
- * {@link #prepareRejoin}. This works on the files of a closed store:
+ * Lets one surviving node continue without a majority. Commands that only other nodes had are lost, so the cluster gets
+ * a new generation, which is part of all new ids and of the Raft group's name. The other nodes rejoin through
+ * {@link #prepareRejoin}. Operates on the files of a closed store:
  *
  * <pre>
- * generation raised -> a log that was given up is taken back -> its voters: this node alone -> renamed to the new group
+ * raise the generation -> restore a retired log -> make this node its only voter -> rename it to the new group
  * </pre>
  *
- * <p>If it is interrupted, the next start of the store completes it.
+ * <p>If this is interrupted, the store completes it on its next start.
  */
 public final class ForceBoot {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBoot.class);
@@ -50,8 +50,8 @@ public final class ForceBoot {
     /**
      * Prepares the store so that its next start continues without the other nodes.
      *
-     * @param removedNodes nodes that this start removes from the cluster, besides those of earlier calls
-     * @throws IOException when there is no metadata here, or the files cannot be written
+     * @param removedNodes nodes to remove from the cluster, in addition to those from earlier calls
+     * @throws IOException if this node has no metadata, or the files cannot be written
      */
     public static void prepare(MetadataSettings settings, Set<NodeName> removedNodes) throws IOException {
         completePreparation(settings);
@@ -65,7 +65,7 @@ public final class ForceBoot {
         completePreparation(settings);
     }
 
-    /** The metadata that a forced start would begin with, without the nodes that it is to forget. */
+    /** Returns the metadata that a forced boot would start with, excluding the nodes that it will remove. */
     public static ClusterImage preview(MetadataSettings settings) throws IOException {
         ClusterImage image = StoredLog.readImage(settings.logDirectory());
         for (NodeName each : nodesToRemove(settings)) {
@@ -85,9 +85,9 @@ public final class ForceBoot {
     }
 
     /**
-     * Makes the next start return to the survivor of a forced start, and begins its report. The store is closed.
+     * Prepares the closed store to rejoin the survivor of a forced boot on its next start, and creates the report.
      *
-     * @param messageCounts the number of messages in each stream of the journal
+     * @param messageCounts the number of messages in each journal stream
      */
     public static void prepareRejoin(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> messageCounts)
             throws IOException {
@@ -104,10 +104,10 @@ public final class ForceBoot {
     }
 
     /**
-     * Keeps the metadata with which a forced start begins. It tells a queue that was deleted later from one that this node
-     * never knew.
+     * Saves the image that a forced boot starts with, to distinguish queues deleted later from queues that this node
+     * never had.
      *
-     * @return the image of the first attempt, if the start was interrupted
+     * @return the saved image, which is that of the first attempt if the boot was interrupted
      */
     public static ClusterImage saveInitialImage(Path directory, ClusterImage image) throws IOException {
         Path file = FileTree.createDirectories(directory.resolve(SAVED_IMAGES_DIRECTORY))
@@ -118,7 +118,7 @@ public final class ForceBoot {
         return readImage(file);
     }
 
-    /** The replicas that another node had at the forced starts of this one. */
+    /** Returns the replicas that another node had at the time of this node's forced boots. */
     public static List<MajorityReport.ReplicaRef> formerReplicas(Path directory, NodeName node) throws IOException {
         Set<MajorityReport.ReplicaRef> replicas = new LinkedHashSet<>();
         for (Path path : FileTree.list(directory.resolve(SAVED_IMAGES_DIRECTORY))) {
@@ -129,7 +129,7 @@ public final class ForceBoot {
         return List.copyOf(replicas);
     }
 
-    /** All nodes are back or forgotten, so nobody asks for {@link #formerReplicas} any more. */
+    /** Deletes the images behind {@link #formerReplicas}, once all nodes have rejoined or been removed. */
     public static void deleteSavedImages(Path directory) throws IOException {
         FileTree.delete(directory.resolve(SAVED_IMAGES_DIRECTORY));
     }
@@ -143,13 +143,13 @@ public final class ForceBoot {
         }
     }
 
-    /** Completes a preparation that was interrupted. */
+    /** Completes a pending or interrupted preparation. */
     static void completePreparation(MetadataSettings settings) throws IOException {
         MemberState state = settings.readState();
         if (state.stage() == MemberState.Stage.FORCING) {
             LOG.warn("force_boot: this node continues alone, in cluster generation {}", state.generation());
             Path previousGroup = settings.groupDirectory(state.generation() - 1);
-            // Only now: before the generation is raised, a crash would let that log vote in its former cluster.
+            // Only after the generation is raised. Otherwise a crash would let that log vote in its former cluster.
             settings.files().restoreRetiredLog(previousGroup);
             makeSoleVoter(settings, previousGroup);
             Files.move(previousGroup, settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
@@ -157,7 +157,7 @@ public final class ForceBoot {
         }
     }
 
-    /** The number of voters in a closed group, or the lower number during a change. */
+    /** Returns the number of voters in a closed group. During a configuration change, returns the lower count. */
     public static int countVoters(Path groupDirectory) throws IOException {
         RaftConfigurationProto configuration =
                 lastConfigurationEntry(groupDirectory).getConfigurationEntry();
@@ -169,7 +169,7 @@ public final class ForceBoot {
     private static LogEntryProto lastConfigurationEntry(Path groupDirectory) throws IOException {
         LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configurationFile(groupDirectory)))
         };
-        // A change of the voters counts as soon as it is in the log. The file has only those that were applied.
+        // A configuration change takes effect once it is in the log, but the file contains only applied changes.
         StoredLog.forEach(groupDirectory, each -> {
             if (each.hasConfigurationEntry() && each.getIndex() > last[0].getIndex()) {
                 last[0] = each;

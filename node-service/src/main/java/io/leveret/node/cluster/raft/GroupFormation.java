@@ -21,26 +21,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a node without data into the Raft group. A node that lost its disk must not vote as if the log had never
- * existed:
+ * Brings a node into the Raft group. A node that has lost its disk must not vote as if its log had never existed:
  *
  * <pre>
- * has data ---------------------------------------> recover; no other node is asked
- * no data, and no other voter has any ------------> begin with the list of voters
- * no data, and some voter has a log --------------> the leader removes this node from the voters; the node begins
+ * has data ---------------------------------------> recover without contacting other nodes
+ * no data, and no other voter has any ------------> start with the initial voters
+ * no data, and some voter has a log --------------> the leader removes this node from the voters; the node starts
  *                                                   empty; the leader adds it again
- * no data, and some voter does not answer --------> ask again
- * no data, and the node was told to join ----------> it never begins with the list of voters
+ * no data, and some voter does not respond -------> retry
+ * no data, and the node is configured to join ----> never start with the initial voters
  * has data, and a new address --------------------> the leader removes this node from the voters, and adds it again
  * has data, and a new name -----------------------> the leader removes the former name, and adds the new one
- * data was damaged, and no other voter has any ---> ask again; an operator must restore it
+ * data was corrupt, and no other voter has any ---> retry; an operator must restore it
  * </pre>
  *
- * <p>A node that is added is a learner first: it gets the log, and becomes a voter when it has caught up. Ratis makes one
- * change at a time, and refuses one that was planned for other voters.
+ * <p>A node is added as a learner, which receives the log and becomes a voter once it has caught up. Ratis applies one
+ * configuration change at a time, and refuses a change that is based on an outdated voter list.
  *
- * <p>All nodes begin with the same list, so two groups cannot form. Steps run on the worker of the store and may take
- * some seconds.
+ * <p>All nodes start with the same list, so two groups cannot form. Steps run on the store's worker, and may take
+ * several seconds.
  */
 final class GroupFormation {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFormation.class);
@@ -69,7 +68,7 @@ final class GroupFormation {
         raft.electionPolicy().setLearner(initialStage == Stage.LEARNER);
     }
 
-    /** The generation of this node's data. It is that of the cluster after {@link #step} has returned true. */
+    /** Returns the generation of this node's data. It equals the cluster's once {@link #step} has returned true. */
     int generation() {
         return generation;
     }
@@ -79,7 +78,7 @@ final class GroupFormation {
         return initialStage == Stage.VOTER || initialStage == Stage.LEARNER;
     }
 
-    /** Returns true when this node is a voter, or becomes one without further steps. */
+    /** Performs the next step. Returns true once this node is a voter, or will become one without further steps. */
     boolean step() {
         try {
             if (!isGroupStarted) {
@@ -93,10 +92,7 @@ final class GroupFormation {
         return isGroupStarted && isComplete;
     }
 
-    /**
-     * Returns true when another node has a newer generation. Then this node was left behind, and its data must not be
-     * used.
-     */
+    /** Whether another node has a newer generation, in which case this node's data is outdated and must not be used. */
     boolean isLeftBehind() {
         for (RaftPeer peer : raft.otherInitialVoters()) {
             try {
@@ -104,7 +100,7 @@ final class GroupFormation {
                     return true;
                 }
             } catch (IOException e) {
-                // A node that does not answer cannot report its generation.
+                // An unreachable node cannot report its generation.
                 continue;
             }
         }
@@ -141,7 +137,7 @@ final class GroupFormation {
         }
     }
 
-    /** A node without data takes the generation of the cluster that it finds. */
+    /** Adopts the cluster's generation if it is newer. Only for a node without data. */
     private void adoptGeneration(int clusterGeneration) throws IOException {
         if (clusterGeneration > generation) {
             LOG.info("the cluster is in generation {}", clusterGeneration);
@@ -158,7 +154,7 @@ final class GroupFormation {
         isGroupStarted = true;
     }
 
-    /** A node that is not in the group, or that has no entry, counts as new. */
+    /** Whether the peer has a log. A node that is not in the group, or has no entries, counts as new. */
     private static boolean hasLog(@Nullable GroupInfoReply reply) {
         return reply != null
                 && (reply.getLogInfoProto().hasLastEntry()
@@ -167,8 +163,8 @@ final class GroupFormation {
     }
 
     /**
-     * The leader first removes this node from the voters. Otherwise the node would take the leader's log for its own,
-     * start an election when the leader stops replicating to it, and then be told to leave.
+     * Joins with an empty log, after the leader has removed this node from the voters. Otherwise the node would treat
+     * the leader's log as its own, start an election when the leader stops replicating to it, and then be evicted.
      */
     private void startAsLearner() throws IOException {
         LeaderView view = findLeaderViewOrLog();
@@ -187,11 +183,11 @@ final class GroupFormation {
         startGroup(JoinState.EMPTY);
     }
 
-    /** Only the leader's word counts: this node gets the log before it is a voter, and the attempt may still fail. */
+    /** Requests promotion to voter. Only the leader's view counts, because the promotion may still fail. */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
             LeaderView view = findLeaderViewOrLog();
-            // Without a leader this node may have the longest log, so that only it can be elected.
+            // Without a leader, this node may have the longest log and so be the only electable node.
             raft.electionPolicy().setLearner(view != null);
             if (view == null) {
                 return;
@@ -209,7 +205,10 @@ final class GroupFormation {
         isComplete = true;
     }
 
-    /** This node with a former address or name. That voter goes first, or else one process could vote twice. */
+    /**
+     * Returns this node's voter entry with a former address or name, or null. It is removed first, so that no process
+     * votes twice.
+     */
     private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
         if (view.containsWithOtherAddress(raft.selfPeer())) {
             return raft.self();
@@ -223,7 +222,7 @@ final class GroupFormation {
     private List<RaftPeer> withSelf(List<RaftPeer> current) {
         List<RaftPeer> extended = new ArrayList<>(current);
         if (current.size() == 1) {
-            // A node that was alone may have listened on another address when it began its log.
+            // A single node may have listened on a different address when it created its log.
             raft.otherInitialVoters().stream()
                     .filter(configured ->
                             configured.getId().equals(current.get(0).getId()))
@@ -234,8 +233,8 @@ final class GroupFormation {
     }
 
     /**
-     * Ends the joining when the metadata names this node. Until then the leader takes the vote of a silent node away, and
-     * the next start asks for it again.
+     * Completes the join once the metadata lists this node. Until then, the leader removes an unresponsive node from
+     * the voters, and the node requests its vote again on the next start.
      */
     void markJoinedIfRecorded(ClusterImage image) {
         try {
@@ -249,10 +248,10 @@ final class GroupFormation {
     }
 
     /**
-     * Asks why no Raft leader calls this node. It begins to join again if the leader has a former address of it, or has given
-     * up on its joining.
+     * Checks why no Raft leader is contacting this node. Rejoins if the leader has an outdated address for it, or has
+     * aborted its join.
      *
-     * @return whether the leader says that this node is no member any more
+     * @return whether the leader reports that this node is no longer a member
      */
     boolean checkRemovedByLeader() {
         LeaderView view = findLeaderView();
@@ -281,7 +280,7 @@ final class GroupFormation {
         }
     }
 
-    /** Asks the Raft leader to remove this node from the voters. Returns true when it is none any more. */
+    /** Requests that the Raft leader remove this node from the voters. Returns true once it is no longer a voter. */
     boolean resign() {
         LeaderView view = findLeaderView();
         try {
@@ -322,7 +321,7 @@ final class GroupFormation {
         return view;
     }
 
-    /** Looks for the leader, also among nodes that have joined since this one got its list. */
+    /** Finds the leader, even among nodes that are not in the initial list. Returns null if there is none. */
     private @Nullable LeaderView findLeaderView() {
         Deque<RaftPeer> pendingPeers = new ArrayDeque<>(raft.otherInitialVoters());
         pendingPeers.addAll(raft.currentVoters());

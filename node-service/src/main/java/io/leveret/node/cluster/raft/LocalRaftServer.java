@@ -48,9 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft server of this node, and the requests to it and to the Raft leader. It does not retry. It does
- * not use RaftClient, because ordered calls of a RaftClient fail all together, and its other calls block one thread
- * each.
+ * Wraps this node's Raft server, and sends requests to it and to the Raft leader, without retries. RaftClient is not
+ * used, because its ordered calls all fail together, and its other calls each block a thread.
  */
 final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRaftServer.class);
@@ -61,10 +60,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private static final byte[] EMPTY_ENTRY = {};
 
     private final String clusterName;
-    /**
-     * The generation changes only while this node has no data. Then the node takes the generation of the cluster that
-     * it finds.
-     */
+    /** Changes only while this node has no data, when it adopts the generation of the cluster that it finds. */
     private volatile RaftGroupId groupId;
 
     private final RaftPeerId self;
@@ -140,11 +136,12 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
 
     private void onRequest(Object request) {
         if (request instanceof SetConfigurationRequestProto change && isOwnGroup(change.getRpcRequest())) {
-            // The Raft leader calls a node that joins before the log has its address.
+            // The Raft leader contacts a joining node before the log contains its address.
             addressUpdater.update(ProtoUtils.toRaftPeers(change.getPeersList()));
         } else if (request instanceof InstallSnapshotRequestProto snapshot && isOwnGroup(snapshot.getServerRequest())) {
             // Ratis would install a snapshot that ends within this node's log, and then fail at the next entry. It
-            // declines one that ends at a commit, and all that is in a snapshot is committed.
+            // declines one that ends at a committed entry, so commit up to there. Everything in a snapshot is
+            // committed.
             RaftServer.Division division = division();
             if (division != null) {
                 FollowerCommitAdvancer.commit(
@@ -170,7 +167,10 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         electionPolicy.start(division());
     }
 
-    /** Ratis would call {@code System.exit}, whose hook waits for this thread to finish the start. */
+    /**
+     * Fails if the port is in use. Ratis would call {@code System.exit}, whose shutdown hook waits for this thread to
+     * finish starting.
+     */
     private static void requirePortFree(InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
@@ -200,7 +200,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         }
     }
 
-    /** Ratis closes its group after an exception in one of its threads, and tells nobody. */
+    /** Whether Ratis has closed the group, which it does silently after an exception in one of its threads. */
     boolean isGroupClosed() {
         RaftServer.Division division = division();
         return division != null && division.getInfo().getLifeCycleState().isClosingOrClosed();
@@ -212,7 +212,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return division != null && division.getInfo().isLeader();
     }
 
-    /** Whether this node leads, and has applied all entries of earlier leaders. */
+    /** Whether this node is the leader, and has applied all entries from earlier terms. */
     boolean isReadyLeader() {
         RaftServer.Division division = division();
         return division != null && division.getInfo().isLeaderReady();
@@ -228,7 +228,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return info.isLeader() ? self : info.getLeaderId();
     }
 
-    /** The voters as far as this node knows. */
+    /** Returns the voters in this node's latest configuration. */
     Collection<RaftPeer> currentVoters() {
         RaftServer.Division division = division();
         return division == null ? List.of() : division.getGroup().getPeers();
@@ -251,7 +251,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         });
     }
 
-    /** Whether the node has answered this Raft leader within this time. False on other nodes. */
+    /** Whether the peer has responded within the given time. Always false unless this node is the Raft leader. */
     boolean hasRecentResponseFrom(RaftPeerId peer, Duration maxAge) {
         RaftServer.Division division = division();
         return division != null
@@ -261,19 +261,19 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                                 && peer.equals(RaftPeerId.valueOf(each.getId().getId())));
     }
 
-    /** Replaces the connections to a node. What is under way on them fails, and is sent again on the new ones. */
+    /** Replaces the connections to a peer. In-flight requests fail, and are resent on the new connections. */
     void reconnect(RaftPeerId peer) {
         IOException reason = new IOException("the connection to " + peer + " was replaced by a new one");
         Interruption.runInterrupted(() -> server.getServerRpc().handleException(peer, reason, true));
         adminClient.closeConnection(peer, reason);
     }
 
-    /** Completes when this node has applied everything that was agreed before the call. One thread. */
+    /** Completes when this node has applied everything that was committed before the call. Not thread-safe. */
     CompletableFuture<RaftClientReply> barrier(long now) {
         RaftServer.Division division = division();
         long term = division == null ? 0 : division.getInfo().getCurrentTerm();
         RaftPeerId leader = leader();
-        // The only voter would answer at once, while it still applies the log that it has found at its start.
+        // A sole voter would respond immediately, while it is still applying the log that it found at startup.
         if (division == null || leader == null || (isLeader() && !isReadyLeader())) {
             return CompletableFuture.failedFuture(new IOException("no Raft leader has applied its log yet"));
         }
@@ -297,9 +297,8 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     /**
-     * Appends an empty entry, so that the leader contacts its followers at once. A follower may hear of a commit before
-     * it has written the entry. Without the empty entry it would hear of the commit again only with the next heartbeat.
-     * A barrier would wait for that heartbeat, too.
+     * Appends an empty entry, so that the leader contacts its followers immediately. A follower that is notified of a
+     * commit before it has written the entry would otherwise wait for the next heartbeat, and so would a barrier.
      */
     void nudge() {
         RaftPeerId leader = leader();
@@ -336,7 +335,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         groupId = MetadataSettings.groupId(clusterName, generation);
     }
 
-    /** Removes one of the voters. Only for the Raft leader. */
+    /** Removes a voter. Must be called on the Raft leader. */
     CompletableFuture<Boolean> removeVoter(RaftPeerId voter) {
         List<RaftPeer> current = List.copyOf(currentVoters());
         List<RaftPeer> remaining =
@@ -366,10 +365,11 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     /**
-     * Gives up the leadership to another voter. The voter may be down, or may lack entries. Then this node still leads
-     * after a second, and the next attempt asks another voter. Does nothing if this node does not lead, or has just tried.
+     * Transfers the leadership to another voter. If that voter is down or lagging, this node is still the leader a
+     * second later, and the next attempt picks another voter. Does nothing if this node is not the leader, or has just
+     * tried.
      *
-     * @return whether it tries
+     * @return whether a transfer was attempted
      */
     boolean stepDown(long nowNanos) {
         List<RaftPeerId> others = currentVoters().stream()
@@ -381,7 +381,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return transferLeadership(successorIndex < others.size() ? others.get(successorIndex) : null, nowNanos);
     }
 
-    /** As {@link #stepDown}, to this voter. */
+    /** Like {@link #stepDown}, with the given successor. */
     boolean transferLeadership(@Nullable RaftPeerId successor, long nowNanos) {
         if (!isLeader() || (stepDownCount > 0 && nowNanos - lastStepDownNanos < STEP_DOWN_INTERVAL_NANOS)) {
             return false;
@@ -414,7 +414,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return electionPolicy;
     }
 
-    /** Writes a snapshot at once. */
+    /** Takes a snapshot immediately. */
     CompletableFuture<RaftClientReply> takeSnapshot() {
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 clientId, self, groupId, callIdCounter.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS));

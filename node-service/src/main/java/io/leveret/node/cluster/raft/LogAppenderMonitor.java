@@ -8,19 +8,19 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
 /**
- * Watches the threads by which the Raft leader sends its log, one for each follower. Ratis does not restart one that was
- * interrupted or stopped, and the follower then gets no metadata while this node leads. It replaces one that has thrown, but
- * takes the follower for a node that is joining: its answers no longer count for a commit, and a failed join cuts it off.
+ * Monitors the Raft leader's log appender threads, one per follower. Ratis does not restart an appender that was
+ * interrupted or stopped, so its follower gets no metadata while this node leads. It does replace one that has thrown,
+ * but then treats the follower as joining: its acks no longer count towards a commit, and a failed join disconnects it.
  */
 final class LogAppenderMonitor {
     private LogAppenderMonitor() {}
 
-    /** Whether this node leads, and one of the voters lacks a sender that works. */
+    /** Whether this node is the leader, and some voter has no working appender. */
     static boolean hasBrokenAppender(RaftServer.Division division) {
         if (!division.getInfo().isLeader() || !lacksAppender(division)) {
             return false;
         }
-        // Ratis changes the leadership and the voters under this lock, and their senders with them.
+        // Ratis changes the leadership, the voters and their appenders under this lock.
         synchronized (division) {
             return division.getInfo().isLeader() && division.getInfo().isAlive() && lacksAppender(division);
         }
@@ -36,9 +36,10 @@ final class LogAppenderMonitor {
     }
 
     /**
-     * Repairs a fault of Ratis. When a connection breaks between an entry and its answer, the leader learns only with the next
-     * entry that the follower has it. But a new leader takes no entry before its first one is committed, so it would wait for ever.
-     * That entry is a list of voters. A change of voters would stay half done in the same way.
+     * Resends the last configuration entry, to work around a Ratis bug. If a connection breaks between an entry and its
+     * ack, only the next entry reveals that the follower has it. A new leader accepts no entries until its first one, a
+     * configuration entry, is committed, so it would wait forever. A configuration change would get stuck in the same
+     * way.
      */
     static void resendConfiguration(RaftServer.Division division) {
         if (!division.getInfo().isLeader()) {
@@ -60,7 +61,10 @@ final class LogAppenderMonitor {
                 });
     }
 
-    /** Whether this node sends the log to one that is no voter yet. Only a new entry shows that such a node has all others. */
+    /**
+     * Whether this node replicates to a node that is not a voter yet. Only a new entry reveals that such a node has
+     * caught up.
+     */
     static boolean hasLearner(RaftServer.Division division) {
         return RatisInternals.appenders(division)
                 .anyMatch(each -> division.getRaftConf().getPeer(each.getFollowerId()) == null);

@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the node when it loses and regains its majority. {@link MajorityState} decides; this class gives it what Raft
- * sees, and makes the read that proves a majority. Steps run on the worker of the store, all else on any thread.
+ * Notifies listeners when this node loses or regains its majority. Feeds Raft's state to {@link MajorityState}, which
+ * decides, and performs the read that proves a majority. Steps run on the store's worker; the other methods are
+ * thread-safe.
  */
 final class MajorityMonitor {
     private final LocalRaftServer raft;
@@ -20,7 +21,10 @@ final class MajorityMonitor {
     private @Nullable CompletableFuture<@Nullable Void> catchUpRead;
     private volatile boolean isSuspended;
 
-    /** @param onCaughtUp called after each such read; returns whether the store had started before, so that listeners are told */
+    /**
+     * @param onCaughtUp called after each successful read; returns whether the store was already started, so that
+     *     listeners are notified
+     */
     MajorityMonitor(
             LocalRaftServer raft, BarrierReads barrierReads, MajorityState majorityState, BooleanSupplier onCaughtUp) {
         this.raft = raft;
@@ -68,7 +72,7 @@ final class MajorityMonitor {
         if (majorityState.relinquishMajority()) {
             listeners.forEach(MajorityListener::onMajorityLost);
         }
-        // A read that was begun before proves nothing about the time after.
+        // A read that started before the suspension proves nothing about the time after it.
         catchUpRead = null;
         raft.stepDown(now);
     }

@@ -3,9 +3,9 @@ package io.leveret.node.cluster.raft;
 import java.time.Duration;
 
 /**
- * Decides whether this node belongs to a majority. The node loses it after the pause-after time without a Raft leader.
- * It regains it when there is a leader and the node has caught up with it. A Raft leader without a majority steps down
- * by itself. One thread.
+ * Tracks whether this node belongs to a majority. It loses the majority after the pause-after time without a Raft
+ * leader, and regains it once it has caught up with a leader. A Raft leader without a majority steps down by itself.
+ * Not thread-safe.
  */
 final class MajorityState {
     private final long pauseAfterNanos;
@@ -21,7 +21,7 @@ final class MajorityState {
         return hasMajority;
     }
 
-    /** Returns true when this observation ends the membership in a majority. */
+    /** Records whether a leader is visible. Returns true if the majority has just been lost. */
     boolean checkMajorityLost(long now, boolean seesLeader) {
         if (seesLeader) {
             leaderLastSeenAt = now;
@@ -32,14 +32,14 @@ final class MajorityState {
         return false;
     }
 
-    /** This node gives up its membership at once. Returns true when it belonged to a majority. */
+    /** Gives up the majority immediately. Returns true if this node had one. */
     boolean relinquishMajority() {
         boolean hadMajority = hasMajority;
         hasMajority = false;
         return hadMajority;
     }
 
-    /** A read that needs a majority succeeded. Returns true when this node had no majority before. */
+    /** Records a successful quorum read. Returns true if this node had no majority before. */
     boolean recordQuorumRead(long now) {
         leaderLastSeenAt = now;
         boolean isRegained = !hasMajority;

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The marker files that say which cluster a data folder belongs to, and whether it may vote. No other class reads or writes
- * them. Each change is durable when it returns, and its steps are in an order that is safe after a crash: see
- * docs/internals/membership.md. Any thread may read, and one at a time may write a file.
+ * Reads and writes the marker files that record which cluster a data directory belongs to, and whether it may vote. No
+ * other class accesses them. Each change is durable on return, and its steps are ordered to be crash-safe. See
+ * docs/internals/membership.md. Reads are thread-safe, but each file allows only one writer at a time.
  */
 public final class MemberFiles {
     private static final int ROSTER_VERSION = 1;
@@ -47,7 +47,7 @@ public final class MemberFiles {
     private final Path firstBootFile;
     /** Release 0.3.0 does not start while this file exists. */
     private final Path outdatedMarker;
-    /** One level deeper than a log in use, so that neither Ratis nor {@link MetadataDirectory} takes it for one. */
+    /** One level deeper than an active log, so that Ratis and {@link MetadataDirectory} ignore it. */
     final Path retiredLog;
 
     private final Path resetMarker;
@@ -72,9 +72,9 @@ public final class MemberFiles {
         return new MemberFiles(MetadataDirectory.resolve(dataDirectory));
     }
 
-    /** @param groupDirectories the folder of the Raft group in each generation */
+    /** Reads the member state. @param groupDirectories maps a generation to its Raft group directory */
     MemberState readState(IntFunction<Path> groupDirectories) throws IOException {
-        // In this order, because a running node stores the generation of its cluster before it begins a log.
+        // Read in this order, because a running node stores its cluster's generation before it creates a log.
         boolean hasLog = MetadataDirectory.hasLog(directory);
         int localGeneration = readGeneration();
         LogState log = hasLog ? LogState.FOREIGN : LogState.NONE;
@@ -98,7 +98,7 @@ public final class MemberFiles {
                 removedNodes);
     }
 
-    /** Empty for a node that belongs to no cluster. */
+    /** Reads the stored roster. Returns empty if the node does not belong to a cluster. */
     public Optional<Roster> roster() throws IOException {
         return readRoster(rosterFile);
     }
@@ -107,25 +107,26 @@ public final class MemberFiles {
         writeRoster(rosterFile, cluster);
     }
 
-    /** @param isJoining false: the node may be one of those that begin the log of a new cluster */
+    /** Records that this node enters a cluster. @param isJoining false if the node may be a founder of a new cluster */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         if (isJoining) {
             writeEntry(JoinState.JOINING);
         } else if (roster().isEmpty() && readEntry() == JoinState.JOINING) {
-            // That of an interrupted join. The node would wait for ever for the cluster that it is about to found.
+            // Left over from an interrupted join. The node would wait forever for the cluster that it is about to
+            // found.
             writeEntry(JoinState.NONE);
         }
         store(cluster);
         recordLeft(cluster.clusterId(), false);
     }
 
-    /** An operator takes this node out of its cluster, so it does not return when that cluster calls. */
+    /** Records that an operator removed this node from its cluster, so that it ignores that cluster's claims. */
     public synchronized void leave(Roster localRoster) throws IOException {
         recordLeft(localRoster.clusterId(), true);
         removeClaim(localRoster);
     }
 
-    /** Whether an operator has taken this node out of a cluster, which may not know that. */
+    /** Whether an operator has removed this node from a cluster, which may be unaware of that. */
     public boolean hasLeft(String clusterId) throws IOException {
         return readLines(leftClustersFile).contains(clusterId);
     }
@@ -143,14 +144,14 @@ public final class MemberFiles {
     }
 
     /**
-     * The cluster to which the own one must give way. A node that has lost its data folder may have founded a cluster of its
-     * own, and learns of the real one only when its former peers call.
+     * Returns the cluster that this node's own cluster must yield to, if any. A node that lost its data directory may
+     * have founded a new cluster, and discovers the real one only when its former peers contact it.
      */
     public synchronized Optional<Roster> claimAgainst(Roster localRoster) throws IOException {
         return readRoster(claimFile(localRoster));
     }
 
-    /** Notes a claim, unless an operator has taken this node out of that cluster. @return whether it is noted */
+    /** Records a valid claim and returns true, unless an operator has removed this node from that cluster. */
     public synchronized boolean addClaim(Roster localRoster, Roster other, NodeName caller) throws IOException {
         if (hasLeft(other.clusterId()) || !localRoster.mustYieldTo(other, caller)) {
             return false;
@@ -159,7 +160,7 @@ public final class MemberFiles {
         return true;
     }
 
-    /** An operator wants the own cluster to go on, whatever the other one says. @return whether there was a claim */
+    /** Rejects another cluster's claim at an operator's request. Returns whether there was a claim. */
     public synchronized boolean rejectClaim(Roster localRoster) throws IOException {
         Optional<Roster> other = claimAgainst(localRoster);
         if (other.isPresent()) {
@@ -178,13 +179,13 @@ public final class MemberFiles {
     }
 
     /**
-     * The node that has last used a data folder. It is stored so that a copy of the folder is noticed.
+     * The node that last used a data directory. Stored in order to detect copies of the directory.
      *
-     * @param listener the IP address and the port of its control API, which no two running nodes share
+     * @param listener the IP address and port of its control API, which is unique among running nodes
      */
     public record Owner(NodeName node, String listener) {}
 
-    /** Empty when no owner is stored, or the file is damaged. */
+    /** Reads the owner. Returns empty if none is stored or the file is corrupt. */
     public Optional<Owner> readOwner() throws IOException {
         try {
             return read(ownerFile, in -> new Owner(new NodeName(in.getText()), in.getText()));
@@ -197,7 +198,7 @@ public final class MemberFiles {
         writeStrings(ownerFile, newOwner.node().value(), newOwner.listener());
     }
 
-    /** The order to give a node another name: see {@link NodeRenamer}. */
+    /** A pending request to rename a node. See {@link NodeRenamer}. */
     public record RenameRequest(NodeName from, NodeName to) {}
 
     public Optional<RenameRequest> readRenameRequest() throws IOException {
@@ -212,17 +213,17 @@ public final class MemberFiles {
         writeStrings(renameFile, request.from().value(), request.to().value());
     }
 
-    /** The order is carried out, or withdrawn. */
+    /** Removes the rename request once it has been completed or withdrawn. */
     public void removeRenameRequest() throws IOException {
         delete(renameFile);
     }
 
-    /** From here on no start uses a part of the data. */
+    /** Marks the start of a reset. From then on, no startup uses the partially deleted data. */
     public void startReset() throws IOException {
         write(resetMarker, "");
     }
 
-    /** As {@link MemberState#isResetting}, also when the other files are damaged. */
+    /** Like {@link MemberState#isResetting}, but works even if the other files are corrupt. */
     public boolean isResetting() throws IOException {
         return FileTree.exists(resetMarker);
     }
@@ -260,13 +261,16 @@ public final class MemberFiles {
         }
     }
 
-    /** A node without a log takes the generation of its cluster. The order of an interrupted force_boot must not count in that. */
+    /**
+     * Adopts the cluster's generation, on a node without a log. Drops any interrupted force_boot, which must not apply
+     * to it.
+     */
     void adoptGeneration(int clusterGeneration) throws IOException {
         delete(forcedBootFile);
         write(generationFile, clusterGeneration + "\n");
     }
 
-    /** The order counts only with its generation, so a crash between the two files forces nothing. */
+    /** Requests a forced boot. It is tied to its generation, so a crash between the two writes has no effect. */
     void requestForcedBoot(Collection<NodeName> removedNodes) throws IOException {
         int nextGeneration = readGeneration() + 1;
         write(
@@ -276,19 +280,18 @@ public final class MemberFiles {
         write(generationFile, nextGeneration + "\n");
     }
 
-    /** The node leads all queues that it has. */
+    /** Clears the forced boot marker once the node leads all of its queues. */
     public void finishForcedBoot() throws IOException {
         delete(forcedBootFile);
     }
 
-    /** See {@link MemberState#isOutdated}. */
     void markOutdated() throws IOException {
         write(outdatedMarker, "");
     }
 
     /**
-     * Makes the next start of a closed store join as a learner, so that it does not vote with this log. The node keeps its
-     * journal and its store id, and {@code ReplicaRetentionPolicy} merges its replicas.
+     * Retires a closed store's log, so that the next start joins as a learner instead of voting with it. The node keeps
+     * its journal and store id, and {@code ReplicaRetentionPolicy} merges its replicas.
      */
     public void retireLog(Path groupDirectory) throws IOException {
         markOutdated();
@@ -297,11 +300,14 @@ public final class MemberFiles {
         } else {
             move(groupDirectory, retiredLog);
         }
-        // Last, because beside a log this word would make a learner a voter.
+        // Written last, because this marker together with a log would turn a learner into a voter.
         writeEntry(JoinState.JOINING);
     }
 
-    /** For a forced start of a node that has not caught up. A part of the new log would not name all its queues. */
+    /**
+     * Restores the retired log for a forced boot of a node that has not caught up. A partial new log would not list all
+     * its queues.
+     */
     void restoreRetiredLog(Path groupDirectory) throws IOException {
         if (FileTree.exists(retiredLog)) {
             discard(groupDirectory);
@@ -309,7 +315,7 @@ public final class MemberFiles {
         }
     }
 
-    /** The node has the metadata of its cluster. Called at each start, before a replica changes. */
+    /** Called on each start once the node has its cluster's metadata, before any replica is modified. */
     public void onCaughtUp() throws IOException {
         if (FileTree.exists(retiredLog)) {
             markOutdated();
@@ -317,10 +323,10 @@ public final class MemberFiles {
         }
     }
 
-    /** The first boot of this node in a generation. A cluster that does not know this boot has another history. */
+    /** This node's first boot in a generation. A cluster that has no record of this boot has a different history. */
     private record FirstBoot(long generation, long boot) {}
 
-    /** The cluster has recorded this boot. Called at each start, before the node serves clients. */
+    /** Called on each start once the cluster has recorded this boot, before the node serves clients. */
     public void onBootRecorded(long boot) throws IOException {
         delete(outdatedMarker);
         if (readFirstBoot().generation() != readGeneration()) {
@@ -331,7 +337,10 @@ public final class MemberFiles {
         }
     }
 
-    /** Whether this node has served after another forced start than the cluster's, so that both may have used the same ids. */
+    /**
+     * Whether this node has served after a different forced boot than the cluster's, so that both may have used the
+     * same ids.
+     */
     public boolean hasDivergedFrom(MajorityReport cluster) throws IOException {
         return cluster.storeId() != null && cluster.boot() < readFirstBoot().boot();
     }
@@ -346,7 +355,7 @@ public final class MemberFiles {
         }
     }
 
-    /** Renames first, so that no start finds half a log. */
+    /** Deletes a log. Renames it first, so that no startup finds a partial log. */
     private void discard(Path log) throws IOException {
         Path discarded = retiredLog.resolveSibling("discarded");
         FileTree.delete(discarded);

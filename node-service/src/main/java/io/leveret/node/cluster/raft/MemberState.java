@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data folder says about its vote, as {@link MemberFiles} has read it. {@link #stage} decides what follows from that:
- * see docs/internals/membership.md. Pure.
+ * A data directory's membership state, as read by {@link MemberFiles}. {@link #stage} derives the next startup action
+ * from it. See docs/internals/membership.md. Deterministic.
  *
- * @param generation of the cluster; a forced start raises it
- * @param hasRetiredLog the node has given up a log, which still describes its journal
- * @param isOutdated the cluster went on without this folder, and has not recorded the node as up since
- * @param forcedBootRemovals the nodes to forget, from the order of a forced start until that is done; otherwise null
+ * @param generation the cluster generation, which a forced boot raises
+ * @param hasRetiredLog whether the node has retired a log, which still describes its journal
+ * @param isOutdated whether the cluster moved on without this directory, and has not recorded the node as up since
+ * @param forcedBootRemovals the nodes that a pending forced boot removes, or null if none is pending
  */
 public record MemberState(
         boolean isResetting,
@@ -22,19 +22,19 @@ public record MemberState(
         boolean isOutdated,
         @Nullable List<NodeName> forcedBootRemovals) {
 
-    /** The Raft log in the folder. */
+    /** The state of the Raft log in the directory. */
     public enum LogState {
         NONE,
-        /** Ratis has created the folder of the group, and nothing in it. */
+        /** Ratis has created the group directory, but it is empty. */
         UNFORMATTED,
         OWN,
-        /** Of the generation before. */
+        /** The log belongs to the previous generation. */
         PREVIOUS,
-        /** Of another Raft group. */
+        /** The log belongs to another Raft group. */
         FOREIGN
     }
 
-    /** How the node came into the Raft group. The file has these names, in lower case and with spaces. */
+    /** How the node entered the Raft group. The names are persisted, in lower case and with spaces. */
     public enum JoinState {
         NONE,
         WITH_VOTERS,
@@ -44,25 +44,27 @@ public record MemberState(
         LOST
     }
 
-    /** What the next start does. */
+    /** The action that the next startup takes. */
     public enum Stage {
-        /** It deletes the rest of journal and metadata. */
+        /** Finishes deleting the journal and the metadata. */
         RESETTING,
-        /** It completes the preparation of a forced start, and votes alone. */
+        /** Finishes preparing a forced boot, and becomes the only voter. */
         FORCING,
-        /** It is refused, because the log belongs to a cluster with another secret. */
+        /** Refuses to start, because the log belongs to a cluster with a different secret. */
         FOREIGN,
-        /** No log. It begins one with the other founders if none of them has any, and otherwise joins as a learner. */
+        /**
+         * Has no log. Creates one with the other founders if none of them has a log, and otherwise joins as a learner.
+         */
         NEW,
-        /** No log, and its cluster exists. It joins as a learner. */
+        /** Has no log, but its cluster exists. Joins as a learner. */
         JOINING,
-        /** As {@link #JOINING}, with messages and the log that it has given up. */
+        /** Like {@link #JOINING}, but the node has messages and a retired log. */
         RETURNING,
-        /** As {@link #JOINING}, with messages. Its log was corrupt. */
+        /** Like {@link #JOINING}, but the node has messages, and its log was corrupt. */
         LOST,
-        /** It has a log, and asks the Raft leader for a vote. */
+        /** Has a log, and requests promotion to voter from the Raft leader. */
         LEARNER,
-        /** It votes with its log, unless a peer objects: see {@link #needsAdmission}. */
+        /** Votes with its log, unless a peer objects. See {@link #needsAdmission}. */
         VOTER
     }
 
@@ -88,27 +90,27 @@ public record MemberState(
         return joinState == JoinState.JOINING || joinState == JoinState.EMPTY ? Stage.JOINING : Stage.NEW;
     }
 
-    /** Whether the peers must be asked before the log votes. A node that still joins need not be known to anybody. */
+    /** Whether the peers must approve before this log may vote. A joining node may be unknown to them. */
     public boolean needsAdmission() {
         return stage() == Stage.VOTER && forcedBootRemovals == null;
     }
 
-    /** Whether the node has begun a Raft log, in any cluster. */
+    /** Whether the node has created a Raft log, in any cluster. */
     public boolean hasLog() {
         return !isResetting && log != LogState.NONE && log != LogState.UNFORMATTED;
     }
 
-    /** The generation in the name of the log's folder. */
+    /** Returns the generation that the log's directory is named after. */
     int logGeneration() {
         return log == LogState.PREVIOUS ? generation - 1 : generation;
     }
 
-    /** Whether the node has messages, and waits for the metadata that describes them. */
+    /** Whether the node has messages, and is waiting for the metadata that describes them. */
     public boolean awaitsLog() {
         return !isResetting && !hasLog() && (joinState == JoinState.LOST || hasRetiredLog);
     }
 
-    /** Whether the replicas of this node may differ from what the metadata of its cluster says of them. */
+    /** Whether this node's replicas may differ from what the cluster's metadata records. */
     public boolean isReturning() {
         return isOutdated || hasRetiredLog;
     }

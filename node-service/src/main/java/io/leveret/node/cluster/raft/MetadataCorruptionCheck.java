@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log and the last snapshot before Ratis does. When they are damaged the node sets them aside, and joins the
- * group like one with a new disk: see {@link GroupFormation}. So it never votes as if the lost entries had not existed.
+ * Validates the log and the latest snapshot before Ratis opens them. If they are corrupt, the node sets them aside and
+ * joins the group as if it had a new disk (see {@link GroupFormation}), so it never votes as though the lost entries
+ * had not existed.
  */
 final class MetadataCorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataCorruptionCheck.class);
@@ -22,10 +23,10 @@ final class MetadataCorruptionCheck {
     private MetadataCorruptionCheck() {}
 
     /**
-     * Sets damaged metadata aside.
+     * Sets the metadata aside if it is corrupt.
      *
-     * @param boot tells the new folder from those of earlier times
-     * @throws IOException when this node is the only voter, so that nobody else has the metadata
+     * @param boot makes the name of the set-aside directory unique
+     * @throws IOException if this node is the only voter, so that no other node has the metadata
      */
     static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
         Path groupDirectory = settings.groupDirectory(settings.readState().generation());
@@ -50,7 +51,7 @@ final class MetadataCorruptionCheck {
                 setAsideDirectory);
     }
 
-    /** The damaged file, and what is wrong with it; null when everything is readable. */
+    /** Describes the corrupt file and its problem, or returns null if everything is readable. */
     private static @Nullable String findCorruption(Path groupDirectory) throws IOException {
         try {
             StoredLog.forEach(groupDirectory, entry -> {});

@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder of a metadata store that is closed. */
+/** Helpers for the directory of a closed metadata store. */
 public final class MetadataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataDirectory.class);
 
     private MetadataDirectory() {}
 
-    /** The folder in the data folder of a node. */
+    /** Returns the metadata directory within a node's data directory. */
     public static Path resolve(Path dataDirectory) {
         return dataDirectory.resolve("metadata");
     }
 
-    /** Whether the node has begun a Raft log, in any cluster. */
+    /** Whether the node has created a Raft log, in any cluster. */
     public static boolean hasLog(Path directory) throws IOException {
         return !listGroups(directory).isEmpty();
     }
 
-    /** The folders of Raft groups in a folder. */
+    /** Lists the Raft group directories within a directory. */
     static List<Path> listGroups(Path directory) throws IOException {
         List<Path> groups = new ArrayList<>();
         for (Path path : StoredLog.list(directory)) {
@@ -48,9 +48,9 @@ public final class MetadataDirectory {
     }
 
     /**
-     * Decodes all logs and their newest snapshots. It changes nothing, and passes over damage.
+     * Decodes all logs and their latest snapshots to check their format. Read-only, and ignores corruption.
      *
-     * @throws UnknownFormatException when another release has written one
+     * @throws UnknownFormatException if any of them was written by another release
      */
     public static void checkVersions(Path directory) throws IOException {
         for (Path path : FileTree.list(directory)) {
@@ -84,8 +84,8 @@ public final class MetadataDirectory {
     }
 
     /**
-     * Refuses the log of another Raft group. The node would begin an empty log beside it, and then drop the messages of
-     * all queues, because that log names none.
+     * Rejects the log of another Raft group. The node would otherwise create an empty log next to it, and then drop all
+     * messages, because that log lists no queues.
      */
     static void rejectForeignLog(MetadataSettings settings) throws IOException {
         if (settings.readState().stage() == MemberState.Stage.FOREIGN) {

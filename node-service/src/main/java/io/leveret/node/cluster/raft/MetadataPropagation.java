@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Relates a store's image to those of the other nodes, which Raft alone does not. Thread-safe. */
+/** Provides the cross-node freshness guarantees for a store's image that Raft alone does not. Thread-safe. */
 public interface MetadataPropagation {
     /** See {@link Definitions#currentImage}. */
     @Nullable
@@ -20,10 +20,10 @@ public interface MetadataPropagation {
     /** See {@link Definitions#whenPropagated}. */
     CompletionStage<?> whenPropagated();
 
-    /** Tells the other nodes that an entry is committed, without waiting for them. */
+    /** Notifies the other nodes that an entry is committed, without waiting for them. */
     void announce(LogPosition entry);
 
-    /** For a store without links to other nodes. */
+    /** Implementation for a store without links to other nodes. */
     record Local(Supplier<ClusterImage> image) implements MetadataPropagation {
         @Override
         public ClusterImage currentImage() {

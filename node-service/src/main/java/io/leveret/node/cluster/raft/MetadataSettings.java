@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * The settings of a metadata store.
  *
  * @param node this node, which is one of the voters
- * @param voters the nodes that vote, the same list on every node; used only when the cluster is formed
+ * @param voters the initial voters, identical on every node; used only when the cluster is formed
  * @param listenAddress the local address that the Raft server listens on
- * @param folder the folder for the log and the snapshots; nothing else may use it
+ * @param directory the directory for the log and the snapshots; nothing else may use it
  * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
- * @param minElectionTimeout minimum election time-out; the maximum is twice as long
+ * @param minElectionTimeout minimum election timeout; the maximum is twice as long
  * @param pauseAfter time without a majority after which the listeners are notified
  * @param proposalTimeout time after which a proposal or an up-to-date read fails
  * @param snapshotEntries number of log entries between two snapshots
- * @param tls null: without TLS
+ * @param tls null to disable TLS
  */
 public record MetadataSettings(
         NodeName node,
@@ -40,7 +40,7 @@ public record MetadataSettings(
     private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(15);
     private static final long SNAPSHOT_ENTRIES = 20_000;
 
-    /** A node with a vote and its address. The host name is resolved for each connection. */
+    /** A voting node and its address. The host name is resolved for each connection. */
     public record Voter(NodeName node, String host, int port) {}
 
     public MetadataSettings {
@@ -49,7 +49,7 @@ public record MetadataSettings(
         }
     }
 
-    /** Settings with the default time-outs. */
+    /** Creates settings with the default timeouts. */
     public static MetadataSettings of(
             NodeName node,
             List<Voter> voters,
@@ -74,12 +74,12 @@ public record MetadataSettings(
         return new MemberFiles(folder);
     }
 
-    /** What the folder says now. */
+    /** Reads the current member state from the directory. */
     public MemberState readState() throws IOException {
         return files().readState(this::groupDirectory);
     }
 
-    /** The folder of the Raft group in a generation of the cluster. */
+    /** Returns the Raft group's directory for a cluster generation. */
     public Path groupDirectory(int generation) {
         return folder.resolve(groupId(clusterName, generation).getUuid().toString());
     }
@@ -89,13 +89,12 @@ public record MetadataSettings(
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The folder of the log that describes the journal. */
+    /** Returns the directory of the log that describes the journal. */
     Path logDirectory() throws IOException {
         MemberState state = readState();
         return state.hasRetiredLog() ? files().retiredLog : groupDirectory(state.logGeneration());
     }
 
-    /** Maximum election time-out. */
     Duration maxElectionTimeout() {
         return minElectionTimeout.multipliedBy(2);
     }

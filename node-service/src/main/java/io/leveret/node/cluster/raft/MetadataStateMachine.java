@@ -51,26 +51,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the image and applies the log to it. Ratis calls all methods that change the image on one thread of its own, in
- * log order. Any thread may call {@link #image}. A damaged snapshot or log entry stops the node, because its image
- * would differ from that of the other nodes. So does a lack of memory. A command whose rule throws is refused instead.
+ * The Ratis state machine, which holds the image and applies the log to it. Ratis calls all mutating methods on one
+ * thread, in log order; {@link #image} is thread-safe. A corrupt snapshot or log entry stops the node, because its
+ * image would diverge from the other nodes'. So does running out of memory. A command whose rule throws is refused
+ * instead.
  */
 final class MetadataStateMachine extends BaseStateMachine {
-    /** Hears of changes of the image, on the applying thread. */
+    /** Receives state machine events, on the apply thread. */
     interface Listener {
-        /** @return answers the proposer; it runs when the whole entry is applied */
+        /** Called for each command. Returns a task that notifies the proposer after the whole entry is applied. */
         Runnable onCommandApplied(
                 LogPosition entry, ProposalId proposalId, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
-        /** All commands of this entry are applied. */
+        /** Called when all commands of an entry have been applied. */
         void onEntryApplied(LogPosition entry);
 
         void onSnapshotLoaded(LogPosition position, ClusterImage image);
 
-        /** Ratis ended this node's membership in the group without a request. */
+        /** Called when Ratis has closed this node's group on its own initiative. */
         void onUnexpectedClose();
 
-        /** A leader was elected, or this node has become ready to lead. Any thread. */
+        /** Called when a leader is elected, or this node becomes ready to lead. May be called from any thread. */
         void onLeaderElected();
     }
 
@@ -122,8 +123,9 @@ final class MetadataStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A node may stop between a snapshot and its digest. Ratis would prefer an older snapshot then, which the log may no
-     * longer reach. A snapshot has a checksum of its own, so the digest can be written again.
+     * Recreates missing snapshot digests. If a node stops between writing a snapshot and its digest, Ratis would use an
+     * older snapshot, which the log may no longer reach back to. Recreating is safe, because a snapshot has its own
+     * checksum.
      */
     private static void restoreDigests(File directory) {
         for (File each : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
@@ -209,14 +211,15 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.getIndex();
     }
 
-    /** Ratis asks with each entry, and would list the folder each time until there is a snapshot. */
+    /** Ratis calls this for each entry, and would list the directory every time until a snapshot exists. */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
         return hasSnapshot ? super.getLatestSnapshot() : null;
     }
 
     @Override
-    @SuppressWarnings("IllegalCatch") // Ratis would only close the group, as if the cluster had forgotten this node
+    @SuppressWarnings(
+            "IllegalCatch") // Ratis would merely close the group, as if this node had been removed from the cluster
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         TermIndex termIndex = TermIndex.valueOf(context.getLogEntry());
         try {
@@ -231,13 +234,13 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     private CompletableFuture<Message> apply(TermIndex termIndex, ByteString data) {
         if (data.isEmpty()) {
-            // A caller waits for the entry before this one: see LocalRaftServer.nudge.
+            // An empty entry only speeds up the commit of the previous one. See LocalRaftServer.nudge.
             updateLastAppliedTermIndex(termIndex);
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
         List<Runnable> completions = new ArrayList<>();
         for (Proposal proposal : CommandCodec.ungroup(data.toByteArray())) {
-            // Each command needs an index of its own, because that names the queue or replica which it makes.
+            // Each command needs its own index, which identifies the queue or replica that it creates.
             ClusterImage.Applied applied = image.apply(
                     Math.max(termIndex.getIndex(), image.index() + 1), proposal.proposalId(), proposal.command());
             image = applied.image();
@@ -263,7 +266,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         return new LogPosition(image.generation(), termIndex.getTerm(), termIndex.getIndex());
     }
 
-    /** A barrier. When Ratis calls this, the node has applied everything that was agreed before the question. */
+    /** Serves a barrier read. Ratis calls this once the node has applied everything committed before the request. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -292,7 +295,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         listener.onLeaderElected();
     }
 
-    /** Ratis would keep the group open, and fail every later append. */
+    /** Stops the node, because Ratis would keep the group open and fail every later append. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         // A normal stop interrupts the writer, which closes its file.

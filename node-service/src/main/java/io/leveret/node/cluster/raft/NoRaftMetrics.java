@@ -13,8 +13,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis finds this as a service, in place of its own metrics. Nobody reads those, and they put dozens of times into histograms
- * for each entry.
+ * No-op metrics registry, which Ratis loads as a service instead of its own. Its metrics are unused, and would record
+ * dozens of timings per entry.
  */
 public final class NoRaftMetrics extends MetricRegistries {
     private record Registry(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {

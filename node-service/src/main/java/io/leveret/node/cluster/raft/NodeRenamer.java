@@ -16,23 +16,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Gives a node another name. The order stays in the metadata folder until the cluster has applied it, so a start
- * that was interrupted goes on with it:
+ * Renames a node. The rename request is stored in the metadata directory until the cluster has applied it, so it
+ * survives an interrupted startup:
  *
  * <pre>
  * stored -> start under the new name -> the vote moves to that name -> RenameNode -> deleted
  * </pre>
  *
- * <p>The journal needs no change, because it knows nodes by their numbers.
+ * <p>The journal is unaffected, because it identifies nodes by number.
  */
 public final class NodeRenamer {
     private NodeRenamer() {}
 
     /**
-     * Blocks until the cluster has applied the order in a folder, if there is one.
+     * Blocks until the cluster has applied the pending rename, if there is one.
      *
-     * @param store has caught up
-     * @param aborted ends the waiting when it fails
+     * @param store a store that has caught up
+     * @param aborted aborts the wait when it completes exceptionally
      */
     public static void finish(MemberFiles files, MetadataStore store, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
@@ -49,9 +49,9 @@ public final class NodeRenamer {
     }
 
     /**
-     * Prepares a closed store to vote under the new name. It may be repeated until the store has been opened.
+     * Prepares a closed store to vote under the new name. May be repeated until the store is opened.
      *
-     * @param settings with the new name
+     * @param settings the settings with the new name
      */
     public static void prepare(MetadataSettings settings) throws IOException {
         if (settings.voters().size() == 1) {
@@ -63,10 +63,10 @@ public final class NodeRenamer {
     }
 
     /**
-     * Stores the order for the next start.
+     * Stores a rename request for the next startup.
      *
-     * @param settings those of the node to rename, whose store is closed
-     * @throws IOException says what stands in the way
+     * @param settings the settings of the node to rename, whose store must be closed
+     * @throws IOException if the node cannot be renamed; the message gives the reason
      */
     public static void requestRename(MetadataSettings settings, NodeName newName) throws IOException {
         NodeName oldName = settings.node();
@@ -89,7 +89,7 @@ public final class NodeRenamer {
         settings.files().store(new RenameRequest(oldName, newName));
     }
 
-    /** A policy that has only the former name would take the node's replicas away. */
+    /** Rejects the rename if a policy lists only the old name, because the node would lose its replicas. */
     private static void checkPolicies(ClusterImage image, NodeName oldName, NodeName newName) throws IOException {
         ClusterEdit cluster = new ClusterEdit(image, image.index());
         for (QueueName queue : image.placements().keySet()) {

@@ -17,8 +17,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Asks the other voters whether they would elect this node in place of a silent leader. Ratis does that too, but its timer
- * checks only once in each election timeout, and so takes up to four times the minimum. One thread.
+ * Sends pre-votes to check whether the other voters would elect this node in place of a silent leader. Ratis does so
+ * too, but its timer fires only once per election timeout, and so takes up to four times the minimum. Not thread-safe.
  */
 final class PreVoteRequester implements AutoCloseable {
 
@@ -27,17 +27,17 @@ final class PreVoteRequester implements AutoCloseable {
 
     private final WorkerPool callPool = new WorkerPool("pre-vote", THREADS, MAX_QUEUED_CALLS);
 
-    /** How long this node has not heard from the Raft leader; zero unless it is a follower. */
+    /** Returns the time since the last message from the Raft leader, or zero if this node is not a follower. */
     static Duration leaderSilence(RaftServer.Division division) {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
         return Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
     }
 
     /**
-     * Completes with whether a majority agrees. It never fails.
+     * Completes with whether a majority grants the pre-vote. Never fails.
      *
-     * @param grantedVoters the voters that have agreed during this silence, which is added to. They would refuse a second time,
-     *     because a pre-vote resets their election timer.
+     * @param grantedVoters the voters that have already agreed during this silence; updated by this call. They would
+     *     refuse a second request, because a pre-vote resets their election timer.
      */
     CompletableFuture<Boolean> requestPreVotes(
             RaftServer.Division division, RaftPeerId leader, Set<RaftPeerId> grantedVoters) {

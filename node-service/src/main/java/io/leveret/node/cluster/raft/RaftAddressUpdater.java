@@ -15,22 +15,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a member return under another address. Ratis keeps the first address that it has heard for a name, for as long
- * as the process runs. Any thread.
+ * Lets a member return with a different address. Ratis otherwise keeps the first address that it sees for a name for
+ * the lifetime of the process. Thread-safe.
  */
 final class RaftAddressUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAddressUpdater.class);
 
     private volatile List<PeerProxyMap<?>> proxyMaps = List.of();
 
-    /** Takes the connections of this node. Before they are used. */
+    /** Attaches to this node's connection tables. Must be called before they are used. */
     void attach(RaftServer server, RaftClientRpc clientRpc) {
         proxyMaps = List.of(
                 ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies(),
                 ((RaftClientRpcWithProxy<?>) clientRpc).getProxies());
     }
 
-    /** From now on these nodes are called at these addresses. */
+    /** Updates the peers' addresses, and closes any connections to their old ones. */
     void update(Collection<RaftPeer> peers) {
         proxyMaps.forEach(proxyMap -> peers.forEach(peer -> RatisInternals.replaceAddress(proxyMap, peer)
                 .ifPresent(oldConnection -> Interruption.runInterrupted(() -> close(oldConnection)))));

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Blocking calls to the Raft servers of other nodes, by which a node finds the group, joins it and leaves it. */
+/** Blocking RPCs to other nodes' Raft servers, used to find, join and leave the group. */
 final class RaftAdminClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdminClient.class);
     static final long STEP_DOWN_TIMEOUT_MILLIS = 1_000;
     private static final int MAX_CONCURRENT_CALLS = 4;
     private static final long CALL_TIMEOUT_SECONDS = 10;
-    /** Maximum number of forced starts that can have happened while another node was away. */
+    /** Maximum number of forced boots that can have happened while a node was away. */
     private static final int MAX_GENERATIONS_AHEAD = 256;
 
     private final RaftClientRpc rpc;
@@ -48,7 +48,10 @@ final class RaftAdminClient implements AutoCloseable {
     private final IntFunction<RaftGroupId> groupIdForGeneration;
     private final WorkerPool callPool = new WorkerPool("metadata-calls", MAX_CONCURRENT_CALLS, MAX_CONCURRENT_CALLS);
 
-    /** @param callIdCounter numbers all calls of this client, because Ratis takes a repeated number for a retry */
+    /**
+     * @param callIdCounter the call id counter for all of this client's calls, because Ratis treats a repeated id as a
+     *     retry
+     */
     RaftAdminClient(
             RaftClientRpc rpc,
             ClientId clientId,
@@ -63,9 +66,9 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     /**
-     * The state of the group according to another node; null when that node is not in the group.
+     * Returns the group's state according to a peer, or null if the peer is not in the group.
      *
-     * @throws IOException when the node does not answer within some seconds
+     * @throws IOException if the peer does not respond within a few seconds
      */
     @Nullable
     GroupInfoReply getGroupInfo(RaftPeerId peer) throws IOException {
@@ -81,13 +84,13 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     private List<RaftGroupId> listGroups(RaftPeerId peer) throws IOException {
-        // The first generation is the password: see RaftAuthInterceptor.
+        // The first generation's group id serves as the password. See RaftAuthInterceptor.
         RaftClientReply reply = call(
                 new GroupListRequest(clientId, peer, groupIdForGeneration.apply(0), callIdCounter.incrementAndGet()));
         return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
     }
 
-    /** The generation of another node's group if it is above the given one, else the given one. */
+    /** Returns the peer's generation if it is newer than the given one, and otherwise the given one. */
     int newerGeneration(RaftPeerId peer, int generation) throws IOException {
         List<RaftGroupId> groups = listGroups(peer);
         for (int candidate = generation + 1;
@@ -100,7 +103,7 @@ final class RaftAdminClient implements AutoCloseable {
         return generation;
     }
 
-    /** Changes the list of voters. Waits for some seconds at most. */
+    /** Changes the list of voters. Blocks for a few seconds at most. */
     void changeVoters(RaftPeerId leader, List<RaftPeer> currentVoters, List<RaftPeer> newVoters) throws IOException {
         RaftClientReply reply;
         try {
@@ -124,8 +127,8 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     /**
-     * A fault of Ratis: a leader that still sends its log to a former member fails halfway when that node joins again.
-     * It keeps the request as pending, and fails this assertion for every later one until its term ends.
+     * Detects a Ratis bug: a leader that still replicates to a former member fails halfway when that node rejoins. The
+     * request stays pending, and every later one fails an assertion until the leader's term ends.
      */
     private static boolean isStuckLeader(IOException failure) {
         return String.valueOf(failure.getMessage()).endsWith(IllegalStateException.class.getName());
@@ -143,7 +146,7 @@ final class RaftAdminClient implements AutoCloseable {
     }
 
     /**
-     * Waits with a time-out. Some of these calls have none of their own, and a frozen peer must not block this node.
+     * Sends a request with a timeout. Some calls have none of their own, and a frozen peer must not block this node.
      */
     private RaftClientReply call(RaftClientRequest request) throws IOException {
         try {
@@ -172,14 +175,14 @@ final class RaftAdminClient implements AutoCloseable {
         }
     }
 
-    /** Makes calls to these nodes possible. */
+    /** Registers the peers' addresses with the RPC client. */
     void addPeers(Collection<RaftPeer> peers) {
         rpc.addRaftPeers(peers);
     }
 
     /**
-     * Closes the connection for calls to a node, so that the next call opens a new one. Ratis would wait for some
-     * seconds for calls without an answer.
+     * Closes the connection to a peer, so that the next call opens a new one. Skips Ratis's wait of several seconds for
+     * pending calls.
      */
     void closeConnection(RaftPeerId peer, Throwable reason) {
         Interruption.runInterrupted(() -> rpc.handleException(peer, reason, true));

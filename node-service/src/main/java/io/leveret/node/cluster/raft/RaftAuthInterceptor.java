@@ -16,13 +16,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Keeps callers without the secret out of Raft. Ratis has no password, but each call must name the group, and the id of the
- * group is made from the secret. Two calls need no such id: one lists the groups, and one adds a group. This refuses them.
+ * Blocks Raft calls from callers without the cluster secret. Ratis has no authentication, but each call must specify
+ * the group id, which is derived from the secret. Two calls need no group id: listing groups and adding a group. This
+ * interceptor guards those.
  *
- * @param password the group that a caller must name to get the list
- * @param onResponse runs with each answer of this node, which may tell that an entry is on its disk
- * @param beforePromise runs before an answer that grants a vote or acknowledges a snapshot; an exception withholds it
- * @param onRequest hears of each request before Ratis does, and must check its group
+ * @param password the group id that a caller must supply to list the groups
+ * @param onResponse runs for each response from this node, which may acknowledge that an entry is on disk
+ * @param beforePromise runs before a response that grants a vote or acknowledges a snapshot; an exception withholds the
+ *     response
+ * @param onRequest sees each request before Ratis does, and must check its group id
  */
 record RaftAuthInterceptor(
         RaftGroupId password, Runnable onResponse, Runnable beforePromise, Consumer<Object> onRequest)

@@ -8,11 +8,14 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/** The fsyncs that Ratis leaves out. Without them a power cut takes back what this node has told the others. */
+/** Performs the fsyncs that Ratis omits, without which a power failure could undo acknowledged writes. */
 final class RaftFsyncs {
     private RaftFsyncs() {}
 
-    /** Before the log is opened. Ratis counts all entries that it reads as flushed, also those that a kill left unsynced. */
+    /**
+     * Must run before the log is opened. Ratis treats all entries that it reads as flushed, even those that a kill left
+     * unsynced.
+     */
     static void fsyncBeforeRecovery(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getCurrentDir().toPath());
         FileTree.fsync(storage.getStateMachineDir().toPath());
@@ -21,7 +24,7 @@ final class RaftFsyncs {
                 storage.getRoot().getAbsoluteFile().getParentFile().toPath());
     }
 
-    /** Ratis stores a vote, and a snapshot from the leader, by a rename. */
+    /** Fsyncs the directories, because Ratis stores votes and snapshots from the leader by renaming files. */
     static void fsyncAfterRename(RaftServer server, RaftGroupId group) {
         try {
             fsyncDirectories(server.getDivision(group).getRaftStorage().getStorageDir());
@@ -35,7 +38,7 @@ final class RaftFsyncs {
         AtomicFile.fsyncDirectory(storage.getRoot().toPath());
     }
 
-    /** Makes a snapshot from the leader durable before it replaces the former snapshots and the log. */
+    /** Makes a snapshot from the leader durable before it replaces the previous snapshots and the log. */
     static void fsyncReceivedSnapshot(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getTmpDir().toPath());
     }

@@ -11,7 +11,10 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What Ratis does not do by itself: it repairs its appends, counts commands for the next snapshot, and keeps the leadership away from witnesses. One thread. */
+/**
+ * Periodic housekeeping that Ratis lacks: repairs log appenders, triggers snapshots by command count, and moves the
+ * leadership off witnesses. Not thread-safe.
+ */
 final class RaftMaintenance {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMaintenance.class);
     private static final long STEP_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
@@ -23,7 +26,7 @@ final class RaftMaintenance {
     private long lastStepNanos;
     private long snapshotIndex = -1;
 
-    /** @param commandsPerSnapshot Ratis counts entries, and one entry may have hundreds of commands */
+    /** @param commandsPerSnapshot commands per snapshot. Ratis counts entries, which may hold hundreds each. */
     RaftMaintenance(LocalRaftServer raft, long commandsPerSnapshot, long now) {
         this.raft = raft;
         this.commandsPerSnapshot = commandsPerSnapshot;
@@ -45,7 +48,7 @@ final class RaftMaintenance {
         }
     }
 
-    /** See {@link LogAppenderMonitor} and {@link RaftAddressUpdater}. */
+    /** Applies the workarounds in {@link LogAppenderMonitor} and {@link RaftAddressUpdater}. */
     static void repairAppenders(LocalRaftServer raft, long nowNanos) {
         RaftServer.Division division = raft.division();
         if (division == null) {
@@ -65,8 +68,9 @@ final class RaftMaintenance {
     }
 
     /**
-     * A witness is small, and its end should cause no election. It keeps the leadership while a live node is silent, because a
-     * handover would delay the failover of that node's queues.
+     * Returns a data node to take over if this node is a witness and leads, because losing a small witness should not
+     * cause an election. While a live node is unresponsive there is none, because a transfer would delay the failover
+     * of that node's queues.
      */
     private Optional<RaftPeerId> successorIfWitness(ClusterImage image) {
         ClusterNode localNode = image.node(new NodeName(raft.self().toString()));

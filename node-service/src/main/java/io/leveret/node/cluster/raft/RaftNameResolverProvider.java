@@ -17,12 +17,12 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Raft call hosts whose names {@link URI} does not take for a host, such as {@code node1.shop_cluster}. gRPC refuses
- * them. All other names stay with gRPC's own resolver. Any thread.
+ * Resolves host names that {@link URI} does not accept, and gRPC therefore refuses, such as {@code node1.shop_cluster}.
+ * All other names are delegated to gRPC's own resolver. Thread-safe.
  */
 final class RaftNameResolverProvider extends NameResolverProvider {
     private static final String SCHEME = "dns";
-    /** That of gRPC's own resolver is 5. */
+    /** Higher than the priority of gRPC's own resolver, which is 5. */
     private static final int PRIORITY = 6;
 
     private final NameResolverProvider delegate;
@@ -31,7 +31,7 @@ final class RaftNameResolverProvider extends NameResolverProvider {
         this.delegate = delegate;
     }
 
-    /** Ratis builds its channels itself, so this is for the whole process. */
+    /** Registers the provider process-wide, because Ratis builds its own channels. */
     static synchronized void register() {
         NameResolverRegistry registry = NameResolverRegistry.getDefaultRegistry();
         NameResolverProvider current = Objects.requireNonNull(registry.getProviderForScheme(SCHEME));
@@ -63,7 +63,7 @@ final class RaftNameResolverProvider extends NameResolverProvider {
         return PRIORITY;
     }
 
-    /** gRPC asks again after a failed look-up or connection. */
+    /** Resolves one address. gRPC calls {@link #refresh} after a failed lookup or connection. */
     private static final class Resolver extends NameResolver {
         private final String address;
         private final Executor offloadExecutor;
@@ -111,7 +111,7 @@ final class RaftNameResolverProvider extends NameResolverProvider {
 
         @Override
         public void shutdown() {
-            // It holds nothing, and gRPC ignores a late result.
+            // Nothing to release, and gRPC ignores a late result.
         }
     }
 }

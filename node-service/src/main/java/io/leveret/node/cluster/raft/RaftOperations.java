@@ -5,18 +5,17 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link RaftProposer} needs of Raft. Used on the metadata worker and on the threads that bring replies. */
+/** The Raft operations that {@link RaftProposer} needs. Called on the metadata worker and on reply threads. */
 interface RaftOperations {
-    /** Whether this node leads Raft. */
     boolean isLeader();
 
-    /** The Raft leader as far as this node knows, or null. */
+    /** Returns the last known Raft leader, or null. */
     @Nullable
     RaftPeerId leader();
 
     /**
-     * Sends a command to the Raft leader. The command may still be applied after a failed future or an unsuccessful
-     * reply.
+     * Sends a command to the Raft leader. The command may still be applied even if the future fails or the reply is
+     * unsuccessful.
      */
     CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader);
 }

@@ -30,34 +30,31 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends proposals to the Raft leader until this node has applied them:
+ * Sends proposals to the Raft leader, and retries until this node has applied them:
  *
  * <pre>
- * waiting --(the last entry is applied)-----> sent --(applied here)--> answered
- *                                             |  ^--(refused, lost, no leader: again after a pause)
- *                                             '--(deadline)--> failed, outcome unknown
+ * queued --(previous entry is applied)--> sent --(applied locally)--> completed
+ *                                         |  ^--(refused, lost or no leader: retry after a delay)
+ *                                         '--(deadline)--> failed, outcome unknown
  * </pre>
  *
- * <p>A repeated proposal does no harm, because the image recognises its number. Steps run on the worker of the store,
- * {@link #propose} and {@link #onApplied} on any thread.
+ * <p>Retries are safe, because the image deduplicates proposals by number. Steps run on the store's worker;
+ * {@link #propose} and {@link #onApplied} are thread-safe.
  */
 final class RaftProposer {
-    /**
-     * Maximum number of sent proposals without an answer. It is below the number of results that the image keeps per
-     * client.
-     */
+    /** Maximum number of proposals in flight. Lower than the number of results that the image keeps per client. */
     static final int MAX_IN_FLIGHT = 1024;
 
-    /** Maximum number of waiting proposals, enough for a whole definitions file. Further ones fail at once. */
+    /** Maximum number of queued proposals, enough for a whole definitions file. Further ones fail immediately. */
     static final int MAX_QUEUED = 100_000;
 
-    /** An entry of this size takes no further proposal. */
+    /** No more proposals are added to an entry once it reaches this size. */
     private static final int MAX_BATCH_BYTES = 32 << 10;
 
     private static final long RETRY_NANOS = Duration.ofMillis(50).toNanos();
-    /** An entry that takes longer, for example because its leader has gone, holds back no other. */
+    /** Maximum time that an in-flight entry holds back the next one, for example after its leader has failed. */
     private static final long MAX_HOLD_NANOS = Duration.ofMillis(50).toNanos();
-    /** Time after which a request without an answer is sent again. */
+    /** Time after which a request without a response is resent. */
     private static final long ATTEMPT_TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final NodeName node;
@@ -68,14 +65,14 @@ final class RaftProposer {
     private final Queue<PendingProposal> queued = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final ConcurrentSkipListMap<Long, PendingProposal> inFlight = new ConcurrentSkipListMap<>();
-    /** The proposals of the last entry that was sent. */
+    /** The proposals in the most recently sent entry. */
     private List<PendingProposal> lastSent = List.of();
 
     private long holdUntil;
     private long lastNumber;
     private volatile boolean isClosed;
 
-    /** @param catchUp makes this node learn of commits at once, not with the next heartbeat of the Raft leader */
+    /** @param catchUp applies a commit locally right away, instead of at the Raft leader's next heartbeat */
     RaftProposer(
             NodeName node,
             NodeIdentity identity,
@@ -89,7 +86,7 @@ final class RaftProposer {
         this.catchUp = catchUp;
     }
 
-    /** A proposal without an answer. Fields without a comment belong to the worker. */
+    /** An incomplete proposal. Fields are owned by the worker unless noted otherwise. */
     private static final class PendingProposal {
         final ClusterCommand command;
         final String author;
@@ -122,8 +119,7 @@ final class RaftProposer {
     }
 
     /**
-     * Sends the proposals that may be sent. @return nanoseconds until the next step may have work, or null when none
-     * waits
+     * Sends the proposals that are due. Returns the nanoseconds until the next step is due, or null if none is pending.
      */
     @Nullable
     Long step(long now) {
@@ -137,7 +133,7 @@ final class RaftProposer {
             }
             queuedCount.decrementAndGet();
             long number = ++lastNumber;
-            // One look at the map: the thread that applies the log may remove the last entry at any moment.
+            // Read the map only once, because the apply thread may remove the last entry at any time.
             Map.Entry<Long, PendingProposal> oldest = inFlight.firstEntry();
             long floor = oldest == null ? number : oldest.getKey();
             ProposalId proposalId = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
@@ -158,18 +154,19 @@ final class RaftProposer {
     }
 
     /**
-     * Group commit: what comes while an entry is under way waits for it, and shares the next one. A lone proposal never waits.
+     * Group commit: proposals that arrive while an entry is in flight wait, and share the next entry. A lone proposal
+     * never waits.
      */
     private boolean shouldHoldBack(long now) {
         return holdUntil - now > 0 && lastSent.stream().anyMatch(proposal -> !proposal.result.isDone());
     }
 
-    /** Whether a step has proposals to send, once an entry is applied. */
+    /** Whether proposals are queued for the next entry. */
     boolean hasQueued() {
         return !queued.isEmpty();
     }
 
-    /** The next step sends all proposals without an answer again. */
+    /** Makes the next step resend all in-flight proposals. */
     void resend(long now) {
         inFlight.values().forEach(proposal -> proposal.nextAttempt = now);
     }
@@ -193,7 +190,7 @@ final class RaftProposer {
         inFlight.put(proposalId.number(), pending);
     }
 
-    /** Proposals that wait together share an entry, which costs much more than a command in it. */
+    /** Sends proposals in shared entries, because an entry costs much more than each command in it. */
     private void sendInBatches(List<PendingProposal> due, long now) {
         int from = 0;
         int bytes = 0;
@@ -224,7 +221,7 @@ final class RaftProposer {
 
     private void onReply(PendingProposal pending, @Nullable RaftClientReply reply, long sentAt) {
         boolean isCommitted = reply != null && reply.isSuccess();
-        // A successful reply needs no action, because the answer comes from this node's own log.
+        // A successful reply needs no retry, because the outcome comes from this node's own log.
         pending.nextAttempt = isCommitted ? pending.deadline : sentAt + RETRY_NANOS;
         if (reply != null && isCommitted && !pending.result.isDone() && !raft.isLeader()) {
             catchUp.accept(
@@ -234,8 +231,8 @@ final class RaftProposer {
     }
 
     /**
-     * Who wanted a proposal of this process; null for one of another process. Ask before {@link #onApplied}. After the
-     * deadline the author is forgotten.
+     * Returns the author of a local proposal, or null for another process's. Must be called before {@link #onApplied}.
+     * After the deadline, the internal user is returned.
      */
     @Nullable
     String author(ProposalId proposalId) {
@@ -246,7 +243,7 @@ final class RaftProposer {
         return pending == null ? Definitions.INTERNAL_AUTHOR : pending.author;
     }
 
-    /** A proposal took effect on this node. Returns whether somebody waited for it here. */
+    /** Completes a proposal that has been applied locally. Returns whether a local caller was waiting for it. */
     boolean onApplied(ProposalId proposalId, Outcome outcome) {
         if (isLocalProcess(proposalId.node(), proposalId.boot(), proposalId.storeId())) {
             PendingProposal pending = inFlight.remove(proposalId.number());
@@ -258,7 +255,7 @@ final class RaftProposer {
         return false;
     }
 
-    /** A whole image was installed. The proposals whose results it contains were applied. */
+    /** Called when a whole image is installed. Completes the proposals whose results it contains. */
     void onImageReloaded(ClusterImage image) {
         ClientResults results = image.results.get(node);
         if (results != null && isLocalProcess(node, results.boot(), results.storeId())) {
@@ -275,7 +272,7 @@ final class RaftProposer {
         return name.equals(node) && boot == identity.boot() && storeId.equals(identity.storeId());
     }
 
-    /** Fails all proposals without an answer. Called after the last step. */
+    /** Fails all incomplete proposals. Called after the last step. */
     void close() {
         isClosed = true;
         inFlight.values().forEach(RaftProposer::failAsStopping);

@@ -6,15 +6,15 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who does what in the Raft group, as far as one node knows.
+ * The roles in the Raft group, as seen by one node.
  *
- * @param learners get the log, and do not vote yet. Only the Raft leader and they themselves know it.
+ * @param learners nodes that receive the log but do not vote yet; visible only to the Raft leader and to themselves
  */
 public record RaftRoles(@Nullable NodeName leader, List<NodeName> voters, List<NodeName> learners) {
-    /** What a node knows whose store is closed, or has no log yet. */
+    /** The roles as seen by a node whose store is closed or has no log yet. */
     public static final RaftRoles UNKNOWN = new RaftRoles(null, List.of(), List.of());
 
-    /** The roles now. Any thread. */
+    /** Returns the current roles. May be called from any thread. */
     public static RaftRoles of(RatisMetadataStore store) {
         RaftServer.Division division = store.raft().division();
         if (division == null) {

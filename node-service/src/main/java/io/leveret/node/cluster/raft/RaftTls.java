@@ -12,16 +12,16 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilte
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** Mutual TLS for Raft. Each new connection uses the certificates that were loaded last. */
+/** Mutual TLS for Raft. Each new connection uses the certificates that were loaded most recently. */
 final class RaftTls {
     private RaftTls() {}
 
-    /** Ratis builds its clients itself. They ask these managers in each handshake. */
+    /** Returns the settings for Ratis's own clients, which consult these managers on each handshake. */
     static GrpcTlsConfig clientConfig(TlsMaterial tls) {
         return new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true);
     }
 
-    /** Replaces the context of Ratis, which would ask for certificates of the CAs that it saw at its start. */
+    /** Replaces Ratis's server context, which would request certificates only from the CAs present at startup. */
     static SslContext serverContext(TlsMaterial tls) {
         SSLEngine templateEngine = tls.context().createSSLEngine();
         templateEngine.setUseClientMode(false);

@@ -9,13 +9,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** The settings of Ratis, with the reasons for those that differ from the defaults. */
+/** Builds the Ratis configuration. Comments explain the settings that differ from the defaults. */
 final class RaftTuning {
-    /** The largest command in bytes. A batch for many queues must stay below it. */
+    /** Maximum command size in bytes. A multi-queue command must stay below it. */
     static final int MAX_COMMAND_BYTES = 4 << 20;
 
     private static final int WRITE_BUFFER_MARGIN_BYTES = 64 << 10;
-    /** Ratis keeps the entries of the newest files in memory, so small files need less of it. */
+    /** Ratis keeps the entries of the newest segments in memory, so small segments use less heap. */
     private static final int SEGMENT_BYTES = 1 << 20;
 
     private static final int SEGMENTS_IN_MEMORY = 2;
@@ -44,7 +44,7 @@ final class RaftTuning {
         configureLog(properties);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
-        // Ratis's lease depends on clocks, and an up-to-date read must not: see TermCheck.
+        // Ratis's leader lease depends on clocks, and a linearizable read must not. See TermCheck.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, settings.snapshotEntries());
@@ -58,7 +58,7 @@ final class RaftTuning {
         TimeDuration max = millis(settings.maxElectionTimeout().toMillis());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        // A node that is alone has no leader to wait for.
+        // A single node has no leader to wait for.
         long firstElectionMillis = settings.voters().size() == 1
                 ? SINGLE_NODE_ELECTION_MILLIS
                 : settings.minElectionTimeout().toMillis();
@@ -66,10 +66,10 @@ final class RaftTuning {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(firstElectionMillis));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, seconds(REQUEST_TIMEOUT_SECONDS));
-        // No call id is used twice. By default an idle node would keep the replies of its last busy minute.
+        // Call ids are never reused. By default an idle node would retain the replies from its last busy minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(REQUEST_TIMEOUT_SECONDS));
-        // By default the leader waits a millisecond between two entries, and 5 s before it calls a follower that was
-        // away.
+        // By default the leader waits a millisecond between two entries, and 5 s before it retries an unreachable
+        // follower.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 250ms,1000000000");
         // This allows a cluster of two to replace a node that lost its disk.
@@ -79,7 +79,7 @@ final class RaftTuning {
     private static void configureLog(RaftProperties properties) {
         SizeInBytes maxCommandSize = SizeInBytes.valueOf(MAX_COMMAND_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, maxCommandSize);
-        // The server starts only if this is some bytes larger than the limit above.
+        // The server starts only if this is slightly larger than the limit above.
         RaftServerConfigKeys.Log.setWriteBufferSize(
                 properties, SizeInBytes.valueOf(MAX_COMMAND_BYTES + WRITE_BUFFER_MARGIN_BYTES));
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
@@ -92,8 +92,7 @@ final class RaftTuning {
         // This would add a log entry per commit without a benefit: a starting node waits for the leader's commit index
         // anyway.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // A node that is away for long must not keep the logs of the others from being truncated. It gets a snapshot
-        // later.
+        // A long-absent node must not prevent the others from truncating their logs. It gets a snapshot later.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, PURGE_GAP);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, RETAINED_ENTRIES);

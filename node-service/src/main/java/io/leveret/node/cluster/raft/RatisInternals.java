@@ -16,8 +16,9 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.PeerProxyMap;
 
 /**
- * Every private member of Ratis that Leveret uses, each with the reason why no public call will do. All are looked up
- * when this class is loaded, so {@code RatisInternalsTest} fails with a release of Ratis that lacks one.
+ * Reflective access to the private members of Ratis that Leveret needs. Each method explains why the public API is
+ * insufficient. All members are resolved when this class is loaded, so {@code RatisInternalsTest} fails if a Ratis
+ * upgrade removes one.
  */
 final class RatisInternals {
     private static final String IMPL_PACKAGE = "org.apache.ratis.server.impl.";
@@ -44,45 +45,46 @@ final class RatisInternals {
 
     private RatisInternals() {}
 
-    /** Lets a joining node vote. Ratis starts it only when the leader has added it. */
+    /** Starts a joining node so that it can vote. Ratis would wait until the leader has added it. */
     static void startAsFollower(RaftServer.Division division) {
         invoke(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
     }
 
     /**
-     * The public {@code leaderElectionManagementAsync} refuses a server that is still starting, which is when the pause
-     * must begin. It also runs on a thread pool, where a resume could overtake a pause.
+     * Pauses or resumes elections. The public {@code leaderElectionManagementAsync} rejects a server that is still
+     * starting, which is when the pause is needed. It also runs on a thread pool, where a resume could overtake a
+     * pause.
      */
     static void pauseElections(RaftServer.Division division, boolean isPaused) {
         invoke(PAUSE_ELECTIONS, invoke(GET_ROLE, division), isPaused);
     }
 
-    /** A node that became a candidate while elections were paused has no timer, and no public call starts one. */
+    /** Restarts the election timer, which a candidate loses while elections are paused. No public method does. */
     static void becomeFollower(RaftServer.Division division) {
         invoke(CHANGE_TO_FOLLOWER, division, division.getInfo().getCurrentTerm(), false, "is a voter");
     }
 
-    /** What sends the log to each follower; empty if this node does not lead. The public view omits learners. */
-    @SuppressWarnings("unchecked") // the method has this type
+    /** Returns the leader's log appenders, or none on other nodes. The public API omits learners. */
+    @SuppressWarnings("unchecked") // the return type of the reflected method
     static Stream<LogAppender> appenders(RaftServer.Division division) {
         return ((Optional<?>) invoke(GET_LEADER_STATE, invoke(GET_ROLE, division)))
                 .stream().flatMap(leader -> (Stream<LogAppender>) invoke(GET_LOG_APPENDERS, leader));
     }
 
-    /** The public calls set the index without the sender's lock, and a sender that is building a request then throws. */
+    /** The public setters skip the appender's lock, which makes it throw if it is building a request. */
     static void setNextIndex(LogAppender appender, long index) {
         invoke(UPDATE_NEXT_INDEX, appender, index);
     }
 
-    /** The commit index can be raised in public, but the applying thread would notice only after 100 ms. */
+    /** Wakes the apply thread, which would otherwise take up to 100 ms to notice a raised commit index. */
     static void wakeApplyThread(RaftServer.Division division) {
         invoke(WAKE_UPDATER, invoke(GET_UPDATER, invoke(GET_STATE, division)));
     }
 
     /**
-     * Replaces the address of a peer. The public calls keep the first address of a name for as long as the process runs.
+     * Replaces the address of a peer. The public API keeps a peer's first address for the lifetime of the process.
      *
-     * @return the connection to the former address, which the caller closes
+     * @return the connection to the old address, which the caller must close
      */
     static Optional<Closeable> replaceAddress(PeerProxyMap<?> proxies, RaftPeer peer) {
         Map<?, ?> peersById = (Map<?, ?>) readField(PEERS, proxies);

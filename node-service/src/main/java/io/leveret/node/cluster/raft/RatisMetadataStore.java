@@ -42,15 +42,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata store on Ratis. One worker thread proposes, reads and watches. The image changes on the applying thread
- * of Ratis. Listeners run and stages complete on that thread, so they must not block.
+ * Metadata store backed by Ratis. A single worker thread submits proposals, performs reads and monitors the group. The
+ * image is updated on Ratis's apply thread. Listeners run and stages complete on that thread, so they must not block.
  *
  * <pre>
  * new --start()--> forming --(there is a leader, and this node has caught up)--> serving --close()--> closed
  * </pre>
  *
- * <p>{@link #start} completes at "serving". If Ratis ends this node's membership in the group by itself, the node
- * stops, because it would continue with old metadata.
+ * <p>{@link #start} completes at "serving". If Ratis closes the group unexpectedly, the node stops, because it would
+ * otherwise continue with stale metadata.
  */
 public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private static final long FAST_POLL_NANOS = Duration.ofMillis(100).toNanos();
@@ -63,7 +63,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final ChangeProposer changeProposals;
     private final NodeClock clock;
     private final FaultHandler faultHandler;
-    /** Written by the applying thread. */
+    /** Written only by the apply thread. */
     private volatile ClusterImage image = ClusterImage.EMPTY;
 
     private volatile LogPosition definitionsVersion = new LogPosition(0, 0, -1);
@@ -91,10 +91,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private volatile boolean isClosing;
 
     /**
-     * Opens the data and binds the address. Sends nothing before {@link #start}.
+     * Opens the storage and binds the address. Nothing is sent before {@link #start}.
      *
-     * @throws IOException when the address is in use, or the data is damaged and no other node has it; then the node
-     *     must not start
+     * @throws IOException if the address is in use, or the data is corrupt and no other node has a copy; the node must
+     *     not start in that case
      */
     public RatisMetadataStore(
             MetadataSettings settings,
@@ -131,8 +131,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Joins the group. The stage completes when this node has caught up with a majority. This can take until enough
-     * other nodes have started.
+     * Joins the Raft group. The stage completes when this node has caught up with a majority, which may require other
+     * nodes to start first.
      */
     public CompletionStage<@Nullable Void> start() throws IOException {
         raft.start();
@@ -141,20 +141,20 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * A node can be reached again, so Raft gets new connections to it. After a partition TCP uses an old connection only
-     * after a pause, which is up to as long as the partition was. Any thread.
+     * Called when a node becomes reachable again, to reopen the Raft connections to it. After a partition, TCP backoff
+     * can stall an old connection for as long as the partition lasted. May be called from any thread.
      */
     public void onNodeReachable(NodeName node) {
         pendingReconnects.add(node);
         wake();
     }
 
-    /** The process of a node has ended. If it was the Raft leader, the others elect another one at once. Any thread. */
+    /** Called from any thread when a node's process exits. Triggers an election if it was the Raft leader. */
     public void onProcessExited(NodeName node) {
         elections.onProcessExited(node);
     }
 
-    /** From now on a silent Raft leader is replaced right after the election timeout. Any thread. */
+    /** Enables an election as soon as the Raft leader misses the timeout. May be called from any thread. */
     public void enableLeaderSilenceDetection() {
         elections.enableSilenceDetection();
     }
@@ -195,7 +195,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         maintenance.step(image, now);
         voterRemoval.step(raft, formation, image, hasMajority(), now);
         if (hasNewLeader.getAndSet(false)) {
-            // What was sent to a silent leader would fail only after seconds.
+            // Requests sent to an unresponsive leader would take seconds to fail.
             proposer.resend(now);
             reads.resend(now);
             electionListeners.forEach(Runnable::run);
@@ -208,7 +208,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return minDelay(waitNanos, reads.step(now));
     }
 
-    /** The way out of the Raft group. */
     public VoterRemoval voterRemoval() {
         return voterRemoval;
     }
@@ -223,23 +222,23 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Suspends this node, for example because its disk hangs: it gives up the Raft leadership, and counts as without a
-     * majority. Any thread.
+     * Suspends or resumes this node, for example because its disk hangs. A suspended node gives up the Raft leadership
+     * and behaves as if it had no majority. May be called from any thread.
      *
-     * @param suspended false: the node catches up with the majority, and belongs to it again
+     * @param suspended false to resume: the node catches up with the majority and rejoins it
      */
     public void suspend(boolean suspended) {
         majority.setSuspended(suspended);
         wake();
     }
 
-    /** Whether the other voters are a majority without this node. */
+    /** Returns whether the other voters form a majority without this node. */
     public boolean hasMajorityWithoutSelf() {
         int voters = raft.currentVoters().size();
         return voters - 1 > voters / 2;
     }
 
-    /** Finishes the start, once this node has caught up with a majority. Returns whether it had started before. */
+    /** Completes startup once this node has caught up with a majority. Returns true if already started. */
     private boolean onCaughtUp() {
         if (started.isDone()) {
             return true;
@@ -254,8 +253,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Raises the generation after a forced start, before anything else. Otherwise ids could be reused that the lost
-     * metadata had given out.
+     * Raises the cluster generation after a forced boot. This must happen first, or ids that the lost metadata had
+     * assigned could be reused.
      */
     private void raiseGeneration() {
         int generation = formation.generation();
@@ -273,8 +272,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * The callbacks of the state machine, on the applying thread. Listeners run before answers, so a caller with an
-     * answer sees its effect.
+     * State machine callbacks, run on the apply thread. Listeners are notified before a proposal completes, so the
+     * proposer always sees the effect of its command.
      */
     private final class StateMachineCallbacks implements MetadataStateMachine.Listener {
         @Override
@@ -325,7 +324,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
             definitionsVersion = position;
             publishImage(ClusterDelta.RELOAD, newImage);
             commits.applied(position);
-            // The first image is loaded while this store is constructed.
+            // The first image is loaded during construction of this store.
             if (worker != null) {
                 proposer.onImageReloaded(newImage);
             }
@@ -357,7 +356,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return image.definitions();
     }
 
-    /** A barrier makes the Raft leader tell all followers of a commit. Of definitions they hear by {@link #whenPropagated}. */
+    /**
+     * Catches up to a committed command. The read barrier makes the Raft leader announce the commit to all followers.
+     * Definition changes use {@link #whenPropagated} instead.
+     */
     private void catchUp(ClusterCommand command, LogPosition position) {
         whenApplied(position);
         if (!(command instanceof ClusterCommand.Define || command instanceof ClusterCommand.Declare)) {
@@ -365,22 +367,28 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         }
     }
 
-    /** The last entry that this node has applied. Any thread. */
+    /** Returns the last entry that this node has applied. May be called from any thread. */
     public LogPosition lastApplied() {
         return commits.applied();
     }
 
-    /** The last entry that changed the definitions. It is updated before the change becomes visible. Any thread. */
+    /**
+     * Returns the last entry that changed the definitions. It is updated before the change becomes visible. May be
+     * called from any thread.
+     */
     public LogPosition definitionsVersion() {
         return definitionsVersion;
     }
 
-    /** Whether this process has caught up with a majority since it started. Any thread. */
+    /** Returns whether this process has ever caught up with a majority. May be called from any thread. */
     public boolean hasCaughtUp() {
         return started.isDone() && !started.isCompletedExceptionally();
     }
 
-    /** Completes when this node has applied an entry that another node has applied; fails without a majority. Any thread. */
+    /**
+     * Completes when this node has applied an entry that another node has already applied. Fails without a majority.
+     * May be called from any thread.
+     */
     public CompletionStage<?> whenApplied(LogPosition position) {
         return commits.whenApplied(position, clock.nanoTime());
     }
@@ -400,7 +408,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return result;
     }
 
-    /** Called once, before {@link #start}. It is not an argument of the constructor, because it depends on this store. */
+    /** Call once, before {@link #start}. Not a constructor argument, because it depends on this store. */
     public void setPropagation(MetadataPropagation newPropagation) {
         propagation = newPropagation;
     }
@@ -422,19 +430,16 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Reports the changes that this node has proposed. A change is reported by one node of the cluster at most: by none
-     * if that node ends before it has applied the change, or catches up by a whole image. Called once.
+     * Sets the listener for changes that this node has proposed. Must be called only once. Each change is reported by
+     * at most one node. It is not reported if that node exits before applying it, or catches up from a snapshot.
      *
-     * @param listener called in order, on the applying thread, which must not be blocked
+     * @param listener called in order on the apply thread; must not block
      */
     public void setOwnChangeListener(Consumer<AuthoredChange> listener) {
         ownChangeListener = listener;
     }
 
-    /**
-     * A client that gets the answer to a change of definitions finds the change on all nodes. Internal commands do not
-     * need this.
-     */
+    /** Completes only when the change is visible on all nodes. Internal commands do not need this guarantee. */
     @Override
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
         return changeProposals
@@ -522,7 +527,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return raft.hasRecentResponseFrom(RaftPeerId.valueOf(node.value()), settings.maxElectionTimeout());
     }
 
-    /** Whether this node is the Raft leader, and the other one has not answered it for so long. */
+    /** Returns whether this node is the Raft leader and has had no response from the peer for this long. */
     public boolean isUnresponsive(NodeName node, Duration timeout) {
         return raft.isLeader() && !raft.hasRecentResponseFrom(RaftPeerId.valueOf(node.value()), timeout);
     }
@@ -532,7 +537,6 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return majority.hasMajority();
     }
 
-    /** The connection to Raft. */
     LocalRaftServer raft() {
         return raft;
     }
@@ -541,19 +545,18 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return formation;
     }
 
-    /** The current voters. */
     public Set<NodeName> voters() {
         return raft.currentVoters().stream()
                 .map(each -> new NodeName(each.getId().toString()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Writes a snapshot at once. Snapshots are also written automatically. */
+    /** Writes a snapshot immediately, in addition to the automatic ones. */
     CompletionStage<?> takeSnapshot() {
         return raft.takeSnapshot();
     }
 
-    /** Stops everything. Requests without an answer fail with an unknown outcome. */
+    /** Closes the store. Pending requests fail with an unknown outcome. */
     @Override
     public void close() throws IOException {
         isClosing = true;

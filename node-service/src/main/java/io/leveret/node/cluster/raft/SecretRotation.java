@@ -10,15 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a closed store open under a new cluster secret. The id of the Raft group is derived from the secret, and is stored only as the
- * name of its folder. So one atomic rename makes the change, and the same with the former secret undoes it.
+ * Migrates a closed store to a new cluster secret. The Raft group id is derived from the secret and is stored only as
+ * the name of the group's directory. The migration is therefore a single atomic rename, and repeating it with the old
+ * secret reverts it.
  */
 public final class SecretRotation {
     private static final Logger LOG = LoggerFactory.getLogger(SecretRotation.class);
 
     private SecretRotation() {}
 
-    /** Does nothing if the data fits the secret. The caller holds the lock of the data directory. */
+    /** Does nothing if the data already matches the secret. The caller must hold the data directory lock. */
     public static void rotate(MetadataSettings settings) throws IOException {
         MemberState state = settings.readState();
         if (state.log() != MemberState.LogState.FOREIGN || state.isResetting()) {

@@ -26,16 +26,16 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the files of a Raft group that is closed. It takes all entries for committed, as a forced start does. */
+/** Reads the files of a closed Raft group. Like a forced boot, it treats all entries as committed. */
 final class StoredLog {
     private StoredLog() {}
 
-    /** The metadata after the last entry. */
+    /** Returns the metadata image after the last log entry. */
     static ClusterImage readImage(Path groupDirectory) throws IOException {
         return replay(groupDirectory, (delta, image) -> {});
     }
 
-    /** As {@link #readImage}. @param listener gets the snapshot as a reload, and then each command */
+    /** Like {@link #readImage}, but passes the snapshot (as a reload) and then each command to the listener. */
     static ClusterImage replay(Path groupDirectory, MetadataListener listener) throws IOException {
         Path snapshot = latestSnapshot(groupDirectory);
         long snapshotIndex = snapshot == null ? -1 : index(snapshot);
@@ -62,7 +62,7 @@ final class StoredLog {
         }
     }
 
-    /** Visits the entries, oldest first. @throws IOException names the file that is damaged */
+    /** Visits the entries, oldest first. If a file is corrupt, the exception names it. */
     static void forEach(Path groupDirectory, Consumer<LogEntryProto> visitor) throws IOException {
         List<LogSegmentPath> segments = list(groupDirectory.resolve("current")).stream()
                 .map(LogSegmentPath::matchLogSegment)
@@ -74,7 +74,7 @@ final class StoredLog {
         }
     }
 
-    /** Visits the entries of one file. */
+    /** Visits the entries of one log segment. */
     static void forEach(LogSegmentPath segment, Consumer<LogEntryProto> visitor) throws IOException {
         try {
             LogSegment.readSegmentFile(
@@ -89,7 +89,7 @@ final class StoredLog {
         }
     }
 
-    /** Visits the bytes of each entry that has commands. */
+    /** Visits the payload of each entry that contains commands. */
     static void forEachWithCommands(Path groupDirectory, Consumer<byte[]> visitor) throws IOException {
         forEach(groupDirectory, entry -> {
             byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
@@ -99,7 +99,7 @@ final class StoredLog {
         });
     }
 
-    /** The oldest snapshot that is kept, or the empty image. */
+    /** Returns the image in the oldest retained snapshot, or the empty image. */
     static ClusterImage readOldestImage(Path groupDirectory) throws IOException {
         Optional<Path> file = list(groupDirectory.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)
@@ -111,7 +111,7 @@ final class StoredLog {
         }
     }
 
-    /** The newest snapshot, or null. */
+    /** Returns the newest snapshot file, or null. */
     static @Nullable Path latestSnapshot(Path groupDirectory) throws IOException {
         return list(groupDirectory.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)
@@ -119,7 +119,7 @@ final class StoredLog {
                 .orElse(null);
     }
 
-    /** The file in which Ratis keeps the voters that it has applied. */
+    /** Returns the file in which Ratis stores the applied voter configuration. */
     static Path configurationFile(Path groupDirectory) {
         return groupDirectory.resolve("current").resolve("raft-meta.conf");
     }
@@ -133,7 +133,7 @@ final class StoredLog {
         }
     }
 
-    /** The log index of a snapshot; -1 for any other file. */
+    /** Returns the log index of a snapshot file, or -1 for any other file. */
     private static long index(Path file) {
         Matcher matcher = SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(
                 file.getFileName().toString());

@@ -9,14 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the metadata in a data folder says, whatever the cluster has agreed on since.
+ * The metadata stored in a data directory, which may be older than the cluster's.
  *
- * @param queues by incarnation, also some that were deleted. The journal knows a queue only by that number
+ * @param queues the queue definitions by incarnation, including some deleted ones. The journal identifies queues only
+ *     by incarnation.
  */
 public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queues) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredMetadata.class);
 
-    /** That of a folder without metadata. */
+    /** Represents a directory without metadata. */
     public static final StoredMetadata NONE = of(ClusterImage.EMPTY);
 
     public static StoredMetadata of(ClusterImage image) {
@@ -28,7 +29,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         return new StoredMetadata(image, queues);
     }
 
-    /** Reads the log of a store that has not started. Messages are kept without it, too, so damage is only logged. */
+    /** Reads the log of a closed store. Corruption is only logged, since the messages are kept regardless. */
     public static StoredMetadata read(MetadataSettings settings) {
         Map<Long, QueueDefinition> queues = new HashMap<>();
         try {
@@ -47,12 +48,15 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         }
     }
 
-    /** As {@link #read}, with the queues of an earlier snapshot: a node that has left its cluster has deleted its own. */
+    /**
+     * Like {@link #read}, but adds the queues of the oldest snapshot, because a node that has left its cluster has
+     * deleted its queue definitions.
+     */
     public static StoredMetadata readIncludingDeleted(MetadataSettings settings) throws IOException {
         return read(settings).plus(of(StoredLog.readOldestImage(settings.logDirectory())));
     }
 
-    /** With the queues that only the other one knows. */
+    /** Returns a copy that also contains the queues of {@code other}. */
     public StoredMetadata plus(StoredMetadata other) {
         Map<Long, QueueDefinition> merged = new HashMap<>(other.queues);
         merged.putAll(queues);

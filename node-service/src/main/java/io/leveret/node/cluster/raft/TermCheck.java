@@ -18,10 +18,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies with a majority of the voters that no newer Raft term has begun. Ratis skips that step of a linearizable read if it has
- * confirmed the same commit index before, so a deposed leader would serve old state.
+ * Verifies with a majority of the voters that no newer Raft term has started. Ratis skips that step of a linearizable
+ * read if it has confirmed the same commit index before, so a deposed leader would serve stale state.
  *
- * <p>Called on the worker of the store. Bound: one request in flight per voter, with the checks of one request timeout behind it.
+ * <p>Called on the store's worker thread. Bound: one request in flight per voter, plus the checks that queue up during
+ * one request timeout.
  */
 final class TermCheck {
     /** A failed request replaces the connection, which is too expensive to repeat for every read. */
@@ -34,16 +35,17 @@ final class TermCheck {
         this.termRequest = termRequest;
     }
 
-    /** A voter's response to the request. */
+    /** Encodes a voter's response to a term request. */
     static Message response(long term) {
         return Message.valueOf(ByteString.copyFrom(
                 ByteBuffer.allocate(Long.BYTES).putLong(term).flip()));
     }
 
     /**
-     * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become impossible.
+     * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become
+     * impossible.
      *
-     * @param participants the nodes that the read itself involves, and that are therefore not asked
+     * @param participants the nodes that take part in the read itself, and therefore need not be queried
      */
     CompletableFuture<@Nullable Void> verify(
             long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> participants, long now) {
@@ -78,7 +80,7 @@ final class TermCheck {
             this.id = id;
         }
 
-        /** Sends a new request after the previous one has ended, unless the check is decided by then. Never fails. */
+        /** Queries the peer after the previous request completes, unless the check is decided. Never fails. */
         CompletableFuture<Boolean> confirmTerm(long term, CompletableFuture<?> check, long now) {
             lastRequest = lastRequest.thenCompose(previous -> {
                 Long deadline = backoffUntil;

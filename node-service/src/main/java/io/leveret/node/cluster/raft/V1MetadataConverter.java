@@ -22,15 +22,15 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Copies the metadata of format 1 into the current format. Terms, votes and the indexes of entries stay, so Raft still
- * decides which entries are committed. {@code V1MetadataRules} says what they mean. One thread.
+ * Converts format 1 metadata to the current format. Terms, votes and entry indexes are preserved, so Raft still decides
+ * which entries are committed. {@code V1MetadataRules} defines their meaning. Not thread-safe.
  */
 public final class V1MetadataConverter {
     private static final int PREALLOCATED_BYTES = 1 << 20;
 
     private V1MetadataConverter() {}
 
-    /** Whether a metadata folder has format 1. It changes nothing. */
+    /** Whether a metadata directory is in format 1. Read-only. */
     public static boolean containsV1Metadata(Path directory) throws IOException {
         for (Path groupDirectory : MetadataDirectory.listGroups(directory)) {
             if (isV1Group(groupDirectory)) {
@@ -45,7 +45,8 @@ public final class V1MetadataConverter {
         if (snapshot != null) {
             return SnapshotCodec.isV1(Files.readAllBytes(snapshot));
         }
-        // Entries have the same version in both formats. But since format 2 a node proposes PutAddress before it is up.
+        // Entries have the same version in both formats. Since format 2, however, a node proposes PutAddress before
+        // NodeUp.
         List<ClusterCommand> commands = new ArrayList<>();
         try {
             StoredLog.forEachWithCommands(
@@ -59,7 +60,7 @@ public final class V1MetadataConverter {
                         command -> command instanceof ClusterCommand.Form || command instanceof ClusterCommand.NodeUp);
     }
 
-    /** Puts the Raft group back that release 0.3.0 has set aside because it took format 1 for damage. */
+    /** Restores a Raft group that release 0.3.0 set aside because it mistook format 1 for corruption. */
     public static void restoreSetAsideGroup(MetadataSettings settings) throws IOException {
         Path directory = settings.folder();
         if (MetadataDirectory.hasLog(directory)) {
@@ -79,10 +80,10 @@ public final class V1MetadataConverter {
     }
 
     /**
-     * Only reads the first folder. The second one is durable when this returns.
+     * Converts one directory into another. The source is not modified, and the target is durable on return.
      *
      * @return the metadata after the last entry
-     * @throws IOException also when the files are damaged, or belong to another secret
+     * @throws IOException on an I/O error, or if the files are corrupt or belong to another secret
      */
     public static ClusterImage convert(MetadataSettings from, MetadataSettings to) throws IOException {
         MetadataDirectory.rejectForeignLog(from);

@@ -14,17 +14,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes nodes out of the voters, because they would still count for the majority. The Raft leader removes a node that
- * was forgotten, or that fell silent while it joined. A node that leaves removes itself, because the change may need its vote. Any thread, except for
- * {@link #step}.
+ * Removes departed nodes from the Raft voters, so that they no longer count towards the majority. The Raft leader
+ * removes nodes that were removed from the cluster or stopped responding while joining. A leaving node removes itself,
+ * because the change may need its vote. Thread-safe, except for {@link #step}.
  */
 public final class VoterRemoval {
     private static final long RETRY_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Ratis closes the group of a removed voter first, and says why afterwards. */
+    /** How long to wait for the reason after Ratis closes the group, since it reports a removal only later. */
     static final long REMOVAL_NOTICE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** In election time-outs. A voter that the metadata does not name may be just about to enter itself there. */
+    /** Grace period, in election timeouts, for a voter that is not in the metadata but may be about to register. */
     private static final int UNREGISTERED_GRACE_TIMEOUTS = 5;
 
     static final String REMOVED_MESSAGE =
@@ -52,26 +52,27 @@ public final class VoterRemoval {
     }
 
     /**
-     * Says that this node starts only to leave, so that it is no fault if the cluster goes on without it.
+     * Declares that this node has started only to leave the cluster, so being removed is not an error.
      *
-     * @return completes when this node is no voter, whoever has removed it; fails if a forced start has left it behind
+     * @return a stage that completes when this node is no longer a voter, and fails if another node was force-booted
+     *     without it
      */
     public CompletionStage<@Nullable Void> expectRemoval() {
         isRemovalExpected = true;
         return selfRemoved;
     }
 
-    /** Begins to remove this node from the voters. After {@link #expectRemoval}. */
+    /** Starts removing this node from the voters. Must be called after {@link #expectRemoval}. */
     public void resign() {
         isResigning = true;
     }
 
-    /** All nodes note this, so a change of the Raft leader does no harm. Without the note, the removal takes longer. */
+    /** Called on all nodes, so that any future Raft leader can remove the node's vote without a grace period. */
     void onNodeRemoved(NodeName node) {
         removedNodes.add(node);
     }
 
-    /** The running process of this node is no member any more. It still needs its vote if it is leaving. */
+    /** Called when this running node is removed from the cluster. A leaving node still needs its vote. */
     void onSelfRemoved() {
         if (!isRemovalExpected) {
             onExcluded(REMOVED_MESSAGE);
@@ -85,7 +86,7 @@ public final class VoterRemoval {
         return waiter.future();
     }
 
-    /** Raft has stopped on this node. A node that leaves expects that. On each step of the worker of the store. */
+    /** Called on each step of the store's worker once Raft has stopped. Only a leaving node expects this. */
     void onRaftStopped(long now) {
         if (raftStoppedAt == null) {
             raftStoppedAt = now;
@@ -97,7 +98,7 @@ public final class VoterRemoval {
         }
     }
 
-    /** The cluster goes on without this node. It must not continue with old metadata. */
+    /** Called when this node is excluded from the Raft group. It must not continue with stale metadata. */
     void onExcluded(String reason) {
         isExcluded = true;
         if (isRemovalExpected) {
@@ -107,7 +108,7 @@ public final class VoterRemoval {
         }
     }
 
-    /** On the worker of the store. May take some seconds. */
+    /** Advances pending removals. Runs on the store's worker thread, and may block for several seconds. */
     void step(LocalRaftServer raft, GroupFormation formation, ClusterImage image, boolean hasMajority, long now) {
         if (selfRemoved.isDone()) {
             return;
@@ -128,7 +129,7 @@ public final class VoterRemoval {
         if (now - nextAttempt < 0) {
             return;
         }
-        // A node that still serves must not wait here for calls to nodes that it cannot reach: it would pause too late.
+        // A node that is still serving must not block here on unreachable peers, or it would pause too late.
         if (raft.leader() == null && (isRemovalExpected || !hasMajority)) {
             nextAttempt = now + RETRY_INTERVAL_NANOS;
             diagnoseMissingLeader(formation);
@@ -137,7 +138,7 @@ public final class VoterRemoval {
         }
     }
 
-    /** Asks the other nodes why there is no leader. One question at a time, because each may take seconds. */
+    /** Queries the peers to find out why there is no leader. Runs one check per call, as each may take seconds. */
     private void diagnoseMissingLeader(GroupFormation formation) {
         if (checkCount++ % 2 == 1) {
             if (formation.checkRemovedByLeader()) {
@@ -150,13 +151,16 @@ public final class VoterRemoval {
         }
     }
 
-    /** A forgotten node that answers is leaving by itself, or has joined again and will soon say that it is up. */
+    /**
+     * Removes at most one surplus voter. Voters that still respond are skipped: they are either leaving on their own,
+     * or have rejoined and will soon register.
+     */
     private void removeSurplusVoter(LocalRaftServer raft, ClusterImage image, long now) {
         for (RaftPeer each : raft.currentVoters()) {
             RaftPeerId voter = each.getId();
             NodeName node = new NodeName(voter.toString());
             boolean wasRemoved = removedNodes.contains(node);
-            // A new cluster records the addresses of all its founders at once.
+            // A new cluster records the addresses of all its founders in a single command.
             boolean isSurplus = wasRemoved || !(image.addresses().isEmpty() || image.isMember(node));
             Duration timeout = settings.maxElectionTimeout().multipliedBy(wasRemoved ? 1 : UNREGISTERED_GRACE_TIMEOUTS);
             if (isSurplus && !voter.equals(raft.self()) && !raft.hasRecentResponseFrom(voter, timeout)) {

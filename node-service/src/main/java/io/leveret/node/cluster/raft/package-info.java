@@ -1,4 +1,4 @@
-/** The metadata store on Ratis, and its files. No other package knows Ratis. */
+/** The Ratis-based metadata store and its files. No other package depends on Ratis. */
 @NullMarked
 package io.leveret.node.cluster.raft;
 

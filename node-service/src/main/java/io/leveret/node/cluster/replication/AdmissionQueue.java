@@ -14,17 +14,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the messages from origins to one leader, in order, until the {@link AdmissionScheduler} has capacity on every node
- * that a commit waits for. To the protocol this is a slow network. A waiting publish is only a reference: the copies for
- * the journal and the links are made when it is admitted.
+ * Queues the messages from origins to one leader, in order, until the {@link AdmissionScheduler} has capacity on every
+ * node that a commit waits for. To the protocol this looks like a slow network. A queued publish is only a reference;
+ * it is copied to the journal and the links when it is admitted.
  *
- * <p>Owned by the queue's executor. Bound: the windows of the publishers, twice over because of their deadline.
+ * <p>Owned by the queue's executor. Bound: twice the publishers' windows, because publishers send more after their
+ * deadline expires.
  */
 final class AdmissionQueue {
-    /** The size of one turn, unless a single message is larger. */
+    /** Maximum bytes requested from the scheduler at a time, unless a single message is larger. */
     private static final long QUANTUM_BYTES = 128 << 10;
 
-    /** The memory of an event besides its message. */
+    /** Memory overhead of an event, excluding its message. */
     private static final int EVENT_BYTES = 256;
 
     /** A node that commits wait for. */
@@ -33,7 +34,7 @@ final class AdmissionQueue {
         final AdmissionScheduler.Window window;
         final InFlightBatches inFlight = new InFlightBatches();
 
-        /** The last result of {@link AdmissionScheduler#storedBytesIfContended}, and since when it is the same. */
+        /** The last result of {@link AdmissionScheduler#storedBytesIfContended}, and when it last changed. */
         long storedBytes = -1;
 
         long storedAtNanos;
@@ -50,30 +51,31 @@ final class AdmissionQueue {
     private final Consumer<OriginMessage.ToLeader> leader;
     private final BooleanSupplier isThrottled;
 
-    /** Messages of origins, and tasks that must follow them. */
+    /** Messages from origins, and tasks that must run after them. */
     private final ArrayDeque<Object> waiting = new ArrayDeque<>(0);
 
     private List<Target> targets = List.of();
     private List<AdmissionScheduler.Window> windows = List.of();
     private AdmissionScheduler.@Nullable Request request;
 
-    /** Admitted since the last end of a batch. */
+    /** Bytes admitted in the current batch. */
     private long batchBytes;
 
     private boolean hasPersistent;
 
-    /** The most that any target had not stored at the last end of a batch. */
+    /** Largest number of bytes in flight to any target at the end of the last batch. */
     private long inFlightBytes;
 
-    /** How many of the waiting entries were there at {@link #markedAtNanos} already. */
+    /** Number of entries that have been waiting since {@link #markedAtNanos} or longer. */
     private int markedCount;
 
     private long markedAtNanos;
     private boolean isShedding;
 
     /**
-     * @param leader takes the admitted messages
-     * @param isThrottled true while the queue wants no publishes; the end of a batch must follow when that changes
+     * @param leader receives the admitted messages
+     * @param isThrottled returns true while publishes must be held back; {@link #endOfBatch} must be called when the
+     *     result changes
      */
     AdmissionQueue(
             ReplicaComponents replica,
@@ -96,7 +98,7 @@ final class AdmissionQueue {
         }
     }
 
-    /** Runs the task after the publishes that wait now, or when the leadership ends. */
+    /** Runs the task after the currently queued publishes, or when the leadership ends. */
     void runAfterPublishes(Runnable task) {
         if (waiting.isEmpty()) {
             task.run();
@@ -138,7 +140,7 @@ final class AdmissionQueue {
         return waiting.remove();
     }
 
-    /** Releases what the replicas have stored, and admits what fits now. */
+    /** Releases the capacity for events that the replicas have stored, and admits the entries that now fit. */
     void endOfBatch() {
         sealBatch();
         updateTargets();
@@ -183,7 +185,10 @@ final class AdmissionQueue {
         }
     }
 
-    /** A queue with much in flight waits for its own replicas first, so a stuck one never heads the line. */
+    /**
+     * Requests capacity from the scheduler. A queue with many bytes in flight first waits for its own replicas, so that
+     * a stuck queue cannot cause head-of-line blocking.
+     */
     private void requestCapacity() {
         long heldBytes = inFlightBytes + batchBytes;
         long bytes = 0;
@@ -269,8 +274,8 @@ final class AdmissionQueue {
     }
 
     /**
-     * Applies the mirror deadline to a node whose full window keeps this queue waiting. Otherwise each group of queues would
-     * begin its own deadline only after the previous group had left the window.
+     * Applies the mirror deadline to a node whose full window blocks this queue. Otherwise the deadline of each group
+     * of queues would only start after the previous group had timed out.
      */
     private void checkProgress(Target target, long nowNanos) {
         long bytesStored = request == null ? -1 : scheduler.storedBytesIfContended(target.window);
@@ -283,8 +288,8 @@ final class AdmissionQueue {
     }
 
     /**
-     * Nacks the publishes that are past their deadline. Their origins have done so already, and are sending more. A dead
-     * letter has no deadline, so it keeps its place.
+     * Nacks the publishes that are past their deadline. Their origins have already nacked them and are sending more.
+     * Dead letters have no deadline, so they stay queued.
      */
     private void shedExpired() {
         while (markedCount > 0 && !isDeadLetter(waiting.element())) {
@@ -306,12 +311,12 @@ final class AdmissionQueue {
                 && publish.message().origin() != null;
     }
 
-    /** Whether the leader must refuse the publish that it is being given. */
+    /** Returns whether the leader must reject the publish that it is currently being passed. */
     boolean isShedding() {
         return isShedding;
     }
 
-    /** Ends the leadership's admission. Origins resend what waits here to the next leader. Idempotent. */
+    /** Releases all capacity. Origins resend the queued messages to the next leader. Idempotent. */
     void close() {
         sealBatch();
         replaceTargets(List.of());

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens, configures and closes the replicas that the metadata assigns to this node, and tells each replica its
- * placement. To close a replica deletes it, so it gets only images for which {@link ReplicaRetentionPolicy#mayDeleteUnassigned} holds.
- * Owned by one executor, which applies the metadata in the order of its log.
+ * Opens, configures and closes the replicas that the metadata assigns to this node, and passes each replica its
+ * placement. Closing a replica deletes it, so callers must only pass images for which
+ * {@link ReplicaRetentionPolicy#mayDeleteUnassigned} is true. Owned by the executor that applies the metadata in log
+ * order.
  */
 final class AssignedReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(AssignedReplicas.class);
@@ -35,14 +36,14 @@ final class AssignedReplicas {
     private final EarlyHelloBuffer earlyHellos;
     private final List<ReplicaLoop> loops;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(LOG::warn);
-    /** Replicas that were read back from the journal and are not open yet, by generation. */
+    /** Replicas that were recovered from the journal and are not open yet, by generation. */
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
-    /** Has the policies with which the replicas are configured. */
+    /** The definitions from which the replicas were last configured. */
     private DefinitionsImage configuredDefinitions = DefinitionsImage.EMPTY;
 
     private int nextLoopIndex;
-    /** The majority of a quorum queue depends on it. */
+    /** Number of data nodes, which determines the majority of a quorum queue. */
     private int dataNodeCount;
 
     AssignedReplicas(
@@ -55,9 +56,9 @@ final class AssignedReplicas {
     }
 
     /**
-     * Opens all replicas of this node, and drops those that the metadata has removed since they were sorted out.
+     * Opens all replicas of this node, and deletes recovered ones that the metadata has removed in the meantime.
      *
-     * @param recoveredState by generation
+     * @param recoveredState the recovered replicas by generation
      */
     void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
         recovered.putAll(recoveredState);
@@ -68,9 +69,9 @@ final class AssignedReplicas {
         recovered.clear();
     }
 
-    /** Follows a change of the metadata. */
+    /** Applies a metadata change. */
     void apply(ClusterDelta delta, ClusterImage image) {
-        // First, so that the leader of a new epoch never serves in a vhost that has become passive.
+        // Roles come first, so that a new leader never serves clients in a vhost that has become passive.
         if (delta.isReload() || delta.definitions().hasParameters()) {
             configureRoles(image);
         }
@@ -81,7 +82,7 @@ final class AssignedReplicas {
         ReplicaSetFactory replicaSetFactory = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
-            // Every leader needs the boots of all nodes: what a former boot published is never sent again.
+            // Every leader needs the boots of all nodes, because publishes from an earlier boot are never resent.
             applyAllPlacements(replicaSetFactory, image);
         } else {
             for (ClusterDelta.PlacementChange change : delta.placements()) {

@@ -8,22 +8,22 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when an auto-delete queue ends: with its last consumer, unless that one may return or a live node may have another.
- * Only a serving queue ends. A new leader does not know that the queue had consumers, so it waits for one to leave. Owned by
- * the queue's executor.
+ * Decides when to delete an auto-delete queue. The queue is deleted when its last consumer leaves, unless that consumer
+ * may reconnect or a live node may have another one. Only a serving queue is deleted. A new leader has no record of
+ * earlier consumers, so it waits until a consumer leaves. Owned by the queue's executor.
  */
 final class AutoDelete {
-    /** The next link between two living nodes is made much faster, unless the machine is very busy. */
+    /** How long to wait for a lost consumer. A link between live nodes normally reopens much faster. */
     static final long RECONNECT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The leadership. Called on the queue's executor. */
+    /** Operations provided by the queue's leader. Called on the queue's executor. */
     interface Host {
         boolean hasConsumers();
 
         /** Passes the result of {@link UsageSource#idleNanos} to the callback, on the queue's executor. */
         void queryUsage(LongConsumer callback);
 
-        /** @param hasWaited whether consumers were expected to return */
+        /** @param hasWaited whether the deletion follows a wait for consumers to reconnect */
         void delete(boolean hasWaited);
     }
 
@@ -32,22 +32,22 @@ final class AutoDelete {
     private final Host host;
     private QueueMode mode;
 
-    /** Whether every consumer of the queue has a session with this leader, so that no node needs to be asked. */
+    /** Whether every consumer has a session with this leader, so that no other node needs to be queried. */
     private boolean seesAllConsumers;
 
-    /** Whether the queue had consumers, here or in the other cluster of a pair, that may return. */
+    /** Whether the queue had consumers, in this cluster or the paired one, that may reconnect. */
     private boolean isAwaitingConsumers;
 
     private boolean isDecisionPending;
-    /** Whether the last consumer has left by itself, and only a silent node has postponed the deletion. */
+    /** Whether the last consumer left voluntarily, and only an unresponsive node is delaying the deletion. */
     private boolean isDeletionOverdue;
 
-    /** Identifies the query whose result counts. */
+    /** Id of the current usage query. Results of earlier queries are ignored. */
     private long currentQueryId;
 
     private @Nullable Cancellable timer;
 
-    /** @param graceNanos how long consumers may take to return after a switchover or a promotion */
+    /** @param graceNanos how long consumers may take to reconnect after a switchover or a promotion */
     AutoDelete(SerialExecutor executor, QueueMode mode, long graceNanos, boolean isFirstLeader, Host host) {
         this.executor = executor;
         this.mode = mode;
@@ -56,12 +56,12 @@ final class AutoDelete {
         this.host = host;
     }
 
-    /** A consumer is leaving involuntarily, and may return. */
+    /** Called when a consumer is disconnected involuntarily, and may reconnect. */
     void onConsumerLost() {
         seesAllConsumers = false;
     }
 
-    /** @param isLost the consumer's link has ended; if its node lives, it soon returns over the next one */
+    /** @param isLost whether the consumer's link closed; if its node is alive, it will reconnect shortly */
     void onLastConsumerLeft(boolean isLost) {
         cancel();
         isAwaitingConsumers = true;
@@ -79,7 +79,7 @@ final class AutoDelete {
         }
     }
 
-    /** The role of the vhost may have changed. */
+    /** Called when the vhost's role may have changed. */
     void configure(QueueMode newMode) {
         if (newMode != mode) {
             mode = newMode;
@@ -90,14 +90,14 @@ final class AutoDelete {
         }
     }
 
-    /** Whether the last consumer has just left, and the other nodes are being asked. A declaration must await the outcome. */
+    /** Returns whether the usage query after the last consumer is pending. Declarations must wait for it. */
     boolean isDecisionPending() {
         return isDecisionPending;
     }
 
     /**
-     * A client has declared the queue. Had the deletion not been postponed, it would have created a new queue, which stays until
-     * it has had a consumer.
+     * Called when a client declares the queue. Cancels an overdue deletion: without the delay, the declaration would
+     * have created a new queue, which is kept until it has had a consumer.
      */
     void onDeclared() {
         if (isDeletionOverdue) {
@@ -106,19 +106,19 @@ final class AutoDelete {
         }
     }
 
-    /** Whether the queue has consumers, or waits for their return. */
+    /** Returns whether the queue has consumers, or is waiting for them to reconnect. */
     boolean isInUse() {
         return isAwaitingConsumers || host.hasConsumers();
     }
 
-    /** What {@link #isInUse} says in the active cluster. */
+    /** Records the active cluster's result of {@link #isInUse}. */
     void setInUseRemotely(boolean isInUse) {
         if (mode == QueueMode.PASSIVE) {
             isAwaitingConsumers = isInUse;
         }
     }
 
-    /** Cancels the timer and the query. */
+    /** Cancels the timer and any pending usage query. */
     void cancel() {
         currentQueryId++;
         isDecisionPending = false;

@@ -14,17 +14,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the messages that a mirror lacks, with a permit of the {@link SyncScheduler}. A read that waits keeps only its
- * size, and the core chooses the messages again: thousands of waiting queues cannot each hold a batch of entries. Owned
- * by the queue's executor.
+ * Reads the messages that a mirror lacks, under a permit from the {@link SyncScheduler}. A waiting read keeps only its
+ * size, and the messages are selected again once it is granted, so that thousands of waiting queues do not each hold a
+ * batch of entries. Owned by the queue's executor.
  */
 final class BackfillReader {
     private final ReplicaComponents replica;
 
-    /** By node. They are cancelled with the leadership, so that a deleted queue leaves memory during an alarm. */
+    /** Waiting permits by node. Cancelled on close, so that a deleted queue is not retained during an alarm. */
     private final Map<Integer, SyncScheduler.Permit> pendingPermits = new HashMap<>();
 
-    /** Set while the core chooses the messages for a granted read. */
+    /** Non-null while the core selects the messages for a granted read. */
     private SyncScheduler.@Nullable Permit grantedPermit;
 
     private boolean isClosed;
@@ -48,7 +48,7 @@ final class BackfillReader {
             });
             grantedPermit = null;
         } else {
-            // Consumers change the choice meanwhile. The margin keeps the permit valid.
+            // Consumers may change the selection while we wait. The margin keeps the permit large enough.
             long reservedBytes = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
             SyncScheduler scheduler = replica.context().syncScheduler;
             SyncScheduler.Permit previousPermit = pendingPermits.put(
@@ -82,7 +82,7 @@ final class BackfillReader {
         return messages.stream().mapToLong(LiveMessage::bytes).sum();
     }
 
-    /** Reads messages for another replica, and releases the permit when {@code sender} has passed them to the link. */
+    /** Reads messages for another replica, and releases the permit once {@code sender} has passed them to the link. */
     static void read(
             ReplicaComponents replica,
             List<LiveMessage> messages,

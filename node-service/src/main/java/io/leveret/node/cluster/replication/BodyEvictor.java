@@ -6,12 +6,12 @@ import io.leveret.node.broker.queue.core.LiveMessages;
 import io.leveret.node.broker.queue.core.ResidentBodies;
 
 /**
- * Keeps the bodies that one replica has in memory within its share of the budget. Those of transient messages go to the
- * journal first. Owned by the queue's executor.
+ * Keeps one replica's in-memory message bodies within its share of the memory budget. Transient messages are paged out
+ * to the journal before they are evicted. Owned by the queue's executor.
  */
 final class BodyEvictor {
     private static final long MAX_PAGE_OUT_BYTES = 1 << 20;
-    /** After a batch that pages out this much, more may be left. */
+    /** If one batch pages out this many bytes, paging is considered to be falling behind. */
     private static final long BACKLOG_THRESHOLD_BYTES = 256 << 10;
 
     private final ReplicaComponents replica;
@@ -35,10 +35,10 @@ final class BodyEvictor {
     }
 
     /**
-     * Called at the end of each batch.
+     * Evicts bodies if the replica is over budget. Called at the end of each batch.
      *
-     * @return whether transient messages arrive faster than they are paged out. Their answers must then wait, because
-     *     nothing else slows their publishers down. Another batch follows soon.
+     * @return whether transient messages arrive faster than they are paged out. Their confirms must then be delayed,
+     *     because nothing else throttles their publishers. Another batch is scheduled in that case.
      */
     boolean evict(boolean isMirror) {
         bodies.setDurableMirror(isMirror && replica.state().isDurable());
@@ -46,7 +46,7 @@ final class BodyEvictor {
         if (!bodies.isOverLimit() || isAllJournalled()) {
             return false;
         }
-        // A journal that cannot keep up would hold the same bodies in memory once more.
+        // Paging to a congested journal would only keep the same bodies in its write buffer.
         if (replica.disk().isCongested()) {
             delayedEviction.schedule();
             return true;
@@ -66,12 +66,12 @@ final class BodyEvictor {
         return replica.state().isDurable() && live.persistentCount() == live.count();
     }
 
-    /** @return the bytes that were paged out */
+    /** Pages out transient messages, and returns their total size. */
     private long pageOut() {
         long bytes = 0;
         for (LiveMessage each : bodies.nextUnjournalled(MAX_PAGE_OUT_BYTES)) {
             Message message = each.message();
-            // A persistent message of a durable queue is on its way to the journal already.
+            // A persistent message of a durable queue is already being written to the journal.
             if (message != null && !(replica.state().isDurable() && each.isPersistent())) {
                 lastPagedPosition = replica.disk().pageOut(each, message);
                 bytes += message.memoryBytes();
@@ -84,7 +84,7 @@ final class BodyEvictor {
         replica.endOfBatchTask().schedule();
     }
 
-    /** Whether the share of this replica may shrink when other queues grow. */
+    /** Returns whether this replica's share may shrink when other queues grow. */
     boolean isLarge() {
         return bodies.isLarge();
     }

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs tasks after a delay at the latest, with one timer for all queues of an event loop. Owned by the loop. */
+/** Runs tasks within a maximum delay, using one timer for all queues of an event loop. Owned by the loop. */
 final class CoalescingTimer {
     private final SerialExecutor executor;
     private final long delayNanos;
 
-    /** Bound: each task once. */
+    /** Contains each task at most once. */
     private List<Task> scheduledTasks = new ArrayList<>();
 
     CoalescingTimer(SerialExecutor executor, Duration maxDelay) {
@@ -18,7 +18,7 @@ final class CoalescingTimer {
         this.delayNanos = maxDelay.toNanos();
     }
 
-    /** Work that runs once, however often it was planned. */
+    /** A task that runs once per timer expiry, however often it was scheduled. */
     final class Task {
         private final Runnable action;
         private boolean isScheduled;

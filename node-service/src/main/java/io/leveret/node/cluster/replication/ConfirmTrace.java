@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the next message of a queue from its leader to its confirm. It looks at the end of each batch, which is also when
- * the leader acts on what it has heard. Owned by the queue's executor.
+ * Traces the next message of a queue from its acceptance by the leader to its confirm. Progress is checked at the end
+ * of each batch, which is also when the leader processes acks. Owned by the queue's executor.
  */
 final class ConfirmTrace {
-    /** The longest wait for a message and its confirm together. Another node waits a little longer for the answer. */
+    /** Total time allowed for a message to arrive and be confirmed. A remote caller waits slightly longer. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private record PendingStep(int node, String description, Supplier<MessageId> progress) {}
@@ -40,7 +40,7 @@ final class ConfirmTrace {
         return result;
     }
 
-    /** The leader has accepted a message. Only the first counts. */
+    /** Called when the leader accepts a message. Only the first message is traced. */
     void onAccepted(MessageId messageId, Message message) {
         if (!steps.isEmpty()) {
             return;
@@ -79,7 +79,7 @@ final class ConfirmTrace {
         }
     }
 
-    /** The message is committed, the time is over, or the leadership. */
+    /** Completes the trace when the message is committed, the timeout expires or the leadership ends. */
     void finish() {
         pendingSteps.forEach(step -> addStep(null, step.node(), step.description()));
         pendingSteps.clear();

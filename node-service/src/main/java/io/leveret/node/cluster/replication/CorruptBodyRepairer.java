@@ -17,30 +17,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds messages that the leader's disk has lost and that are to be delivered:
+ * Repairs messages that are due for delivery but cannot be read from the leader's disk:
  *
  * <pre>
- * damaged ──ask the other replicas──► one has the message: written to the journal again
- *    ▲                           ├──► no replica has it, or the search took too long: settled on every replica
- *    └──────── after a pause ────┴──► a replica did not answer, or is down
+ * corrupt ──query the other replicas──► one has the message: it is written to the journal again
+ *    ▲                             ├──► none has it, or the search timed out: it is settled on every replica
+ *    └───────── after a delay ─────┴──► a replica did not respond, or is down
  * </pre>
  *
- * A replica that restarts may have the message on its disk, so the search goes on until then. It ends after a time,
- * because the messages behind this one wait, too. Owned by the queue's executor. Bound: the messages of the reads under
- * way.
+ * A restarting replica may have the message on its disk, so the search is retried until it is back. The search times
+ * out eventually, because it blocks the messages behind this one. Owned by the queue's executor. Bound: the messages of
+ * the reads in progress.
  */
 final class CorruptBodyRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptBodyRepairer.class);
     private static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Within this time a node restarts and reads its journal back. */
+    /** Long enough for a node to restart and recover its journal. */
     private static final long SEARCH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final ReplicaComponents replica;
     private final LeaderCore core;
     private final ReplicaOutput output;
-    /** The messages that are being searched for. */
     private final Set<MessageId> idsInRepair = new HashSet<>();
-    /** When the first request for each message was sent. The wait for memory before that does not count. */
+    /** Time of the first request for each message. The preceding wait for memory does not count. */
     private final Map<MessageId, Long> firstRequestNanos = new HashMap<>();
 
     private boolean isClosed;
@@ -51,9 +50,7 @@ final class CorruptBodyRepairer {
         this.output = output;
     }
 
-    /**
-     * A read has failed. The reader tries again now and then, so this is called again and again for the same message.
-     */
+    /** Called when a read fails. The reader retries periodically, so this is called repeatedly per message. */
     void repair(BodyReader.Request failedRead) {
         LiveMessage entry = replica.state().queue().live().get(failedRead.id());
         boolean isRepairUnneeded =
@@ -63,7 +60,7 @@ final class CorruptBodyRepairer {
         }
     }
 
-    /** Reserves memory for the response before it asks, which also bounds what the other nodes read and send. */
+    /** Reserves memory for the response before sending the request, which also bounds the peers' reads. */
     private void fetch(MessageId id) {
         LiveMessage entry = replica.state().queue().live().get(id);
         MessagePool.Share memory = replica.context().deliveryMemory().pool().share(MessagePool.Use.JOBS);

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of this node that lack records since its last start.
+ * The local replicas that were found to be missing records at startup.
  *
- * @param reasons what is wrong with each, by generation
- * @param affectsAllReplicas whether nothing tells whose some of the lost records were: then any replica of the node may lack some
+ * @param reasons a description of each replica's corruption, by generation
+ * @param affectsAllReplicas whether some lost records could not be attributed to a replica, so that any local replica
+ *     may be affected
  */
 record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
     static final CorruptReplicas NONE = new CorruptReplicas(Map.of(), false);
@@ -35,20 +36,20 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                 .toList();
     }
 
-    /** Of a queue that is not durable nothing survives a restart anyway. */
+    /** Only durable queues are of interest, because nothing in the others survives a restart. */
     private static boolean isDurable(ClusterImage image, QueuePlacement placement) {
         QueueDefinition definition = image.definitions().queue(placement.queue());
         return definition != null && definition.isDurable();
     }
 
-    /** The incarnations of the queues whose replicas on this node are damaged. */
+    /** Returns the incarnations of the queues whose local replica is corrupt. */
     Set<Long> incarnations(ClusterImage image, NodeName self) {
         return affectedQueues(image, self).stream()
                 .map(QueuePlacement::incarnation)
                 .collect(Collectors.toSet());
     }
 
-    /** What is wrong with the replicas on this node, for operators, by incarnation. */
+    /** Returns an operator-facing description of each corrupt local replica, by incarnation. */
     Map<Long, String> descriptions(ClusterImage image, NodeName self) {
         return affectedQueues(image, self).stream()
                 .collect(Collectors.toMap(QueuePlacement::incarnation, placement -> describe(placement.replica(self))));
@@ -61,7 +62,7 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                 : "this node has lost messages to disk corruption: " + reason;
     }
 
-    /** Tells the operator which queues are concerned, and what becomes of them. */
+    /** Logs the affected queues, and whether their messages can be recovered. */
     void log(ClusterImage image, NodeName self) {
         List<QueuePlacement> queues = affectedQueues(image, self);
         for (QueuePlacement placement : queues.subList(0, Math.min(MAX_LOGGED_QUEUES, queues.size()))) {

@@ -5,7 +5,7 @@ import io.leveret.node.broker.queue.DeadLetterSource;
 import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.runtime.SerialExecutor;
 
-/** Makes the sink for the dead letters of each queue that this node leads. */
+/** Creates the dead-letter sink for each queue that this node leads. */
 @FunctionalInterface
 public interface DeadLetterSinkFactory {
     /** Drops all dead letters. */
@@ -13,9 +13,8 @@ public interface DeadLetterSinkFactory {
             (queue, source, executor) -> (id, message, reason, onCommitted) -> executor.execute(onCommitted);
 
     /**
-     * @param source the queue's incarnation and the epoch of the leadership
-     * @param executor the queue's executor. The sink is called on it, and reports on it that a dead letter is
-     *     committed.
+     * @param source the queue's incarnation and the leader's epoch
+     * @param executor the queue's executor, on which the sink is called and runs its commit callbacks
      */
     DeadLetterSink create(QueueName queue, DeadLetterSource source, SerialExecutor executor);
 }

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs the queues and exchanges that were deleted with a node, on every running node, and those that followed later, on the
- * queue's leader. The log's encoder replaces control characters in names. Thread-safe. Bound: one line for each command, with
- * {@link #MAX_NAMES} queues and as many exchanges.
+ * Logs queues and exchanges that are deleted implicitly. Deletions caused by a node's departure are logged on every
+ * running node, and later follow-up deletions on the queue's leader. The log encoder replaces control characters in
+ * names. Thread-safe. Bound: one line per command, with up to {@link #MAX_NAMES} queues and as many exchanges.
  */
 final class DeletionLog implements MetadataListener {
     static final int MAX_NAMES = 20;
 
-    /** Why a leader on this node has proposed a deletion. */
+    /** The reason for which a local leader has proposed a deletion. */
     enum Cause {
         CONSUMERS_LOST,
         EXPIRED
@@ -37,7 +37,7 @@ final class DeletionLog implements MetadataListener {
     private final NodeName self;
     private final long boot;
     private final Consumer<String> log;
-    /** By incarnation. */
+    /** Causes of the proposed deletions, by incarnation. */
     private final Map<Long, Cause> expectedDeletions = new ConcurrentHashMap<>();
 
     DeletionLog(NodeName self, long boot, Consumer<String> log) {
@@ -79,7 +79,7 @@ final class DeletionLog implements MetadataListener {
         }
     }
 
-    /** A starting node replays entries from before its boot. */
+    /** Returns whether the entry predates this boot, and is only being replayed at startup. */
     private boolean isReplay(ClusterImage image) {
         ClusterNode localNode = image.node(self);
         return localNode == null || localNode.boot() != boot;
@@ -110,7 +110,7 @@ final class DeletionLog implements MetadataListener {
     }
 
     private void logDeletions(String cause, List<QueueDefinition> queues, List<ExchangeDefinition> exchanges) {
-        // Exclusive queues are many, and least likely to be missed.
+        // List exclusive queues last, because they are numerous and least likely to be missed.
         List<QueueDefinition> sorted = queues.stream()
                 .sorted(Comparator.comparing(QueueDefinition::isExclusive))
                 .toList();

@@ -20,32 +20,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries over a planned stop which messages a queue without mirrors has delivered, so that only those are marked as
- * redelivered afterwards. A mirrored queue tells this to its next leader: see {@link PlannedMove}.
+ * Persists the ids of an unmirrored queue's delivered messages across a clean shutdown, so that only those are flagged
+ * as redelivered afterwards. A mirrored queue passes the ids to its next leader instead; see {@link PlannedMove}.
  *
  * <pre>
- * stop: the queues end their deliveries -> the file is written      start: the file is read and deleted -> queues deliver
+ * shutdown: queues stop delivering -> the file is written
+ * startup:  the file is read and deleted -> queues start delivering
  * </pre>
  *
- * <p>After a crash there is no file, and every message counts as delivered. Any thread. Bound: as for a planned move.
+ * <p>After a crash there is no file, and every message is treated as delivered. Thread-safe. Bound: the same as for a
+ * planned move.
  */
 public final class DeliveredIdsFile {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveredIdsFile.class);
     private static final String FILE_NAME = "delivered";
     private static final int VERSION = 1;
-    /** The epoch without a leader, and that of the restart. More epochs would mean that another node has led. */
+    /** A restart takes two epochs: one without a leader, and the new one. More means that another node has led. */
     private static final int MAX_EPOCH_GAP = 2;
 
-    /** From the last stop, by the generation of the replica. */
+    /** Entries written by the last shutdown, by replica generation. */
     private final Map<Long, DeliveryRecord> loaded = new ConcurrentHashMap<>();
-    /** For the next start, by the generation of the replica. */
+    /** Entries to write at this shutdown, by replica generation. */
     private final Map<Long, DeliveryRecord> recorded = new ConcurrentHashMap<>();
 
     private record DeliveryRecord(long epoch, IdRangeSet delivered) {}
 
     DeliveredIdsFile() {}
 
-    /** Changes nothing. @throws UnknownFormatException when another release has written the file in the data folder */
+    /** Throws {@code UnknownFormatException} if the file has an unsupported version. Does not modify it. */
     public static void checkVersion(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(FILE_NAME);
         try {
@@ -64,7 +66,7 @@ public final class DeliveredIdsFile {
         return in;
     }
 
-    /** Reads and deletes the file in the data folder. Blocks. Before any queue serves. */
+    /** Reads and deletes the file. Blocks. Must be called before any queue starts serving. */
     public void loadAndDelete(Path dataDirectory) throws IOException {
         Path file = dataDirectory.resolve(FILE_NAME);
         Optional<byte[]> bytes = new AtomicFile(file).read();
@@ -83,7 +85,7 @@ public final class DeliveredIdsFile {
         }
     }
 
-    /** Writes the file into the data folder. Blocks. After {@link LocalReplicas#stopDeliveries}. */
+    /** Writes the file. Blocks. Must be called after {@link LocalReplicas#stopDeliveries}. */
     public void save(Path dataDirectory) {
         Map<Long, DeliveryRecord> entries = Map.copyOf(recorded);
         if (entries.isEmpty()) {
@@ -111,12 +113,12 @@ public final class DeliveredIdsFile {
         recorded.put(generation, new DeliveryRecord(epoch, PlannedMove.limitRanges(delivered)));
     }
 
-    /** Whether the replica must deliver nothing more in this process. */
+    /** Returns whether the replica's deliveries were recorded, after which it must not deliver any more. */
     boolean isRecorded(long generation) {
         return recorded.containsKey(generation);
     }
 
-    /** What a replica had delivered, for its first leadership after the start; null: not known. */
+    /** Removes and returns the ids that a replica had delivered before the restart, or null if they are unknown. */
     @Nullable
     IdRangeSet takeDelivered(long generation, ReplicaSet placement) {
         DeliveryRecord entry = loaded.remove(generation);

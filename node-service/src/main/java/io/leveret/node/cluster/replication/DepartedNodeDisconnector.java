@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the link to a node when the cluster has agreed that the node is gone. Everything that the link carried ends with
- * it: consumers, sessions of mirrors, questions. A broken connection alone ends nothing, because its node may live on.
- * Any thread.
+ * Closes the link to a node once the cluster has agreed that the node is gone. This also ends the consumers, mirror
+ * sessions and requests on the link. A broken connection alone does not close the link, because the node may still be
+ * alive. Thread-safe.
  */
 final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
     private final MetadataStore store;
@@ -26,7 +26,7 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
         this.transport = transport;
     }
 
-    /** Begins to follow the metadata and the links. */
+    /** Registers a new instance with the metadata store and the transport. */
     static void register(MetadataStore store, PeerTransport transport) {
         DepartedNodeDisconnector disconnector = new DepartedNodeDisconnector(store, transport);
         store.addListener(disconnector);
@@ -44,12 +44,12 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
         }
     }
 
-    /** A node that has just started may have a link before the cluster counts its process as up. */
+    /** A node that has just started may have a link before the cluster has marked it as up. */
     private static boolean hasLeft(@Nullable ClusterNode node, PeerLink link) {
         return node == null || node.boot() > link.peerBoot() || (node.boot() == link.peerBoot() && !node.isLive());
     }
 
-    /** The metadata tells of no departure when the node was not counted as up. */
+    /** Closes the link if the peer is not marked as up, because no metadata change will report its departure. */
     @Override
     public void onLinkInterrupted(PeerLink link) {
         ClusterNode node = store.cluster().node(link.peer());

@@ -9,11 +9,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Hellos of mirrors that learn of a new queue before its leader does. Without them, the first confirm would wait until the mirrors
- * repeat them. Any thread. Bound: one small Hello for each peer and each of the last {@link #MAX_QUEUES} queues.
+ * Buffers Hellos from mirrors that apply a new queue's metadata before its leader does. Otherwise the first confirm
+ * would be delayed until the mirrors retry. Thread-safe. Bound: one small Hello per peer for each of the last
+ * {@link #MAX_QUEUES} queues.
  */
 final class EarlyHelloBuffer {
-    /** The mirror of a new queue has nothing to tell. */
+    /** Largest frame that is buffered. The mirror of a new queue has no state, so its Hello is small. */
     static final int MAX_FRAME_BYTES = 128;
 
     private static final int MAX_QUEUES = 4096;
@@ -27,7 +28,7 @@ final class EarlyHelloBuffer {
         this.replicas = replicas;
     }
 
-    /** @return the replica, if it is ready by now and the caller must pass the Hello on */
+    /** Buffers the Hello, unless the replica is ready by now. In that case, returns it for the caller to deliver to. */
     synchronized @Nullable LocalReplica bufferUnlessReady(
             long incarnation, PeerLink link, int node, ReplicaMessage.Hello hello) {
         LocalReplica replica = replicas.find(incarnation);
@@ -43,10 +44,10 @@ final class EarlyHelloBuffer {
         return null;
     }
 
-    /** On the executor of the replica, after its first placement. */
+    /** Delivers the buffered Hellos. Called on the replica's executor after its first placement. */
     void deliverTo(LocalReplica replica) {
         for (BufferedHello hello : drain(replica.incarnation())) {
-            // The replica did not exist yet to hear of a link that has ended.
+            // The link may have closed before the replica existed and could be notified.
             if (hello.link.isOpen()) {
                 replica.onReplicaMessage(hello.link, hello.node, hello.hello);
             }

@@ -3,7 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Runs a task once at the end of the executor's batch, however many inputs of the batch ask for it. Owned by the
+ * Runs a task once at the end of the executor's batch, however often it is scheduled during the batch. Owned by the
  * executor.
  */
 final class EndOfBatchTask {

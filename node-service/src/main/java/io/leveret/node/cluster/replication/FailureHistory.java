@@ -6,20 +6,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults of this node's replicas, and how long each replica pauses after one. The pauses double, so that a fault
- * which comes back at once costs little. Any thread. Bound: one entry for each queue with a fault within an hour.
+ * Tracks the failures of local replicas and the backoff after each. The backoff doubles, so that a failure that recurs
+ * immediately costs little. Thread-safe. Bound: one entry per queue that has failed in the last hour.
  */
 final class FailureHistory {
-    /** With the usual first pause of a second, the longest one is four minutes. */
+    /** With the default initial backoff of one second, the longest backoff is about four minutes. */
     private static final int MAX_DOUBLINGS = 8;
-    /** Longer than the longest pause, or no fault would ever count as a repeated one. */
+    /** Must exceed the longest backoff, or a failure would never count as repeated. */
     private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /**
-     * The last fault of a queue's replica.
+     * The most recent failure of a replica.
      *
-     * @param count the faults so far, none of them more than an hour after the one before
-     * @param reason a sentence for clients and operators
+     * @param count the number of consecutive failures, each within an hour of the previous one
+     * @param reason a description for clients and operators
      */
     record ReplicaFailure(int count, String reason, long failedAtNanos, long backoffNanos) {
         boolean isBackoffElapsed(long nowNanos) {
@@ -34,7 +34,7 @@ final class FailureHistory {
         this.initialBackoffNanos = initialBackoffNanos;
     }
 
-    /** The replica of the queue with this incarnation has failed. */
+    /** Records a failure of the replica of the given queue. */
     ReplicaFailure recordFailure(long incarnation, String reason, long nowNanos) {
         lastFailures.values().removeIf(failure -> nowNanos - failure.failedAtNanos >= RETENTION_NANOS);
         ReplicaFailure previous = lastFailures.get(incarnation);
@@ -45,7 +45,7 @@ final class FailureHistory {
         return failure;
     }
 
-    /** The last fault, if the pause after it is not over. */
+    /** Returns the last failure if its backoff has not elapsed yet, otherwise null. */
     @Nullable
     ReplicaFailure failureInBackoff(long incarnation, long nowNanos) {
         ReplicaFailure failure = lastFailures.get(incarnation);

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Logs which mirrors leave their in-sync sets. When a node is cut off, all its queues lose their mirrors at once, so
- * there is one line for each node and second. Owned by one executor. Bound: {@link #MAX_NAMES} names for each node.
+ * Logs the mirrors that are removed from in-sync sets. When a node is partitioned, all its mirrors drop out together,
+ * so the output is aggregated into one line per node and second. Owned by one executor. Bound: {@link #MAX_NAMES} names
+ * per node.
  */
 final class InSyncShrinkLogger {
     static final int MAX_NAMES = 10;
@@ -22,7 +23,7 @@ final class InSyncShrinkLogger {
     private final Consumer<String> log;
     private final Map<NodeName, AffectedQueues> affectedByNode = new TreeMap<>();
 
-    /** The queues of one node since the last line. */
+    /** The queues affected on one node since the last log line. */
     private static final class AffectedQueues {
         final List<QueueName> firstNames = new ArrayList<>();
         int count;
@@ -33,7 +34,7 @@ final class InSyncShrinkLogger {
         this.log = log;
     }
 
-    /** The removal of this mirror from the in-sync set is being proposed. */
+    /** Records a proposal to remove this mirror from the in-sync set. */
     void add(NodeName node, QueueName queue) {
         if (affectedByNode.isEmpty()) {
             executor.schedule(this::flush, LOG_INTERVAL_NANOS);

@@ -23,21 +23,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all replicas back from the journal, in one pass over all streams. A replica keeps everything that is readable.
- * When records were unreadable, the replica is damaged: it may lack messages, and may have some that were settled. Other
- * replicas of its queue put that right. Used once, on one thread.
+ * Recovers all replicas from the journal in a single pass over its streams. A replica keeps every readable record. If
+ * some records are unreadable, it is marked as corrupt: it may lack messages, or contain messages that were already
+ * settled. The other replicas of the queue repair this. Single-use, and not thread-safe.
  */
 final class JournalRecovery implements RecoveryVisitor {
     private record RecoveredStream(ReplicaState state, ReplicaCheckpoint.@Nullable Restored restored) {}
 
     private final Map<Long, RecoveredStream> streams = new HashMap<>();
-    /** What is wrong with each damaged stream. */
+    /** Description of the corruption, by stream. */
     private final Map<Long, String> corruptStreams = new LinkedHashMap<>();
 
     private final Set<Long> streamsWithoutCheckpoint = new HashSet<>();
     private final Map<Long, Long> incarnations = new HashMap<>();
 
-    /** Ends the recovery. @return the replicas, by stream, which is their generation */
+    /** Completes the recovery. Returns the replicas by stream id, which is their generation. */
     Map<Long, ReplicaState> finish() {
         Map<Long, ReplicaState> states = new HashMap<>();
         streams.forEach((streamId, stream) -> {
@@ -52,12 +52,12 @@ final class JournalRecovery implements RecoveryVisitor {
         return states;
     }
 
-    /** The damaged replicas, by generation, and what is wrong with them. */
+    /** Returns a description of each corrupt replica, by generation. */
     Map<Long, String> corruptStreams() {
         return corruptStreams;
     }
 
-    /** The queue of a replica; 0 if the record that tells it is unreadable. */
+    /** Returns the incarnation of a replica's queue, or 0 if the record that holds it is unreadable. */
     long incarnation(long generation) {
         return incarnations.getOrDefault(generation, 0L);
     }
@@ -139,7 +139,7 @@ final class JournalRecovery implements RecoveryVisitor {
         }
     }
 
-    /** The checksum of the record has fitted. A repair would lose what another release has written. */
+    /** Fails on an unknown format with a valid checksum, since a repair would discard another release's data. */
     private static void failIfUnknownFormat(RuntimeException failure) {
         try {
             FormatVersionCheck.throwIfUnknownFormat("the journal", failure);

@@ -3,7 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.broker.message.MessageId;
 import java.time.Duration;
 
-/** Notes when a leader committed last. It looks at each tick, so that a commit need not read the clock. Pure. */
+/** Tracks when a leader last committed. Sampled on each tick, so commits need not read the clock. Deterministic. */
 final class LastCommitTracker {
     private MessageId lastCommitted = MessageId.ZERO;
     private long committedAtNanos;
@@ -15,13 +15,13 @@ final class LastCommitTracker {
         idleAtNanos = nowNanos;
     }
 
-    /** @param hasUncommitted whether there are events that are not committed */
+    /** @param hasUncommitted whether there are uncommitted events */
     void sample(long nowNanos, MessageId currentCommitted, boolean hasUncommitted) {
         if (!currentCommitted.equals(lastCommitted)) {
             lastCommitted = currentCommitted;
             committedAtNanos = nowNanos;
         }
-        // An idle leader looks rarely, so the time before this look does not count.
+        // An idle leader is sampled rarely, so the time before this sample does not count as a stall.
         if (!hasUncommitted || !hadUncommitted) {
             idleAtNanos = nowNanos;
         }
@@ -32,7 +32,7 @@ final class LastCommitTracker {
         return Duration.ofNanos(nowNanos - committedAtNanos);
     }
 
-    /** For how long events have waited without any commit. */
+    /** Returns how long events have been waiting without any commit. */
     Duration stallTime(long nowNanos) {
         return Duration.ofNanos(Math.min(nowNanos - committedAtNanos, nowNanos - idleAtNanos));
     }

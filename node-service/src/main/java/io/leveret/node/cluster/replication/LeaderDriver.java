@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the {@link LeaderCore} and the {@link QueueLeader} of one leadership, and decides when they take publishes and
- * deliver. That depends on the {@link QueueMode}, a {@link PlannedMove}, and whether the node has a majority. Pure; owned
- * by the queue's executor.
+ * Drives the {@link LeaderCore} and the {@link QueueLeader} of one leadership, and decides when they accept publishes
+ * and deliver messages. This depends on the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a
+ * majority. Deterministic; owned by the queue's executor.
  */
 public final class LeaderDriver {
     private final LeaderCore core;
@@ -25,13 +25,16 @@ public final class LeaderDriver {
     private final PlannedMove plannedMove;
     private final BooleanSupplier isDeliveryStopped;
 
-    /** Null until a replication link calls. */
+    /** Created on the first request from a replication link. */
     private @Nullable QueueCopyHandler copyHandler;
 
     private QueueMode mode;
     private boolean isPaused;
 
-    /** @param isDeliveryStopped whether the node stops and has recorded what was delivered; call {@link #updateServingState} then */
+    /**
+     * @param isDeliveryStopped whether the node is stopping and has recorded the delivered ids;
+     *     {@link #updateServingState} must be called when it becomes true
+     */
     public LeaderDriver(
             LeaderCore core,
             QueueLeader queue,
@@ -47,7 +50,7 @@ public final class LeaderDriver {
         this.plannedMove = new PlannedMove(core, queue, this::updateServingState, moveTimeouts);
     }
 
-    /** @param paused as for {@link #setPaused} */
+    /** @param paused see {@link #setPaused} */
     public void start(boolean paused) {
         core.start();
         queue.start();
@@ -62,7 +65,7 @@ public final class LeaderDriver {
         return mode;
     }
 
-    /** The role of the vhost may have changed. */
+    /** Called when the vhost's role may have changed. */
     public void configure(QueueMode newMode) {
         if (mode != newMode) {
             mode = newMode;
@@ -70,13 +73,13 @@ public final class LeaderDriver {
         }
     }
 
-    /** The node has no majority, or has it again. */
+    /** Pauses the leader when the node loses the majority, and resumes it afterwards. */
     public void setPaused(boolean paused) {
         isPaused = paused;
         updateServingState();
     }
 
-    /** Stops or resumes publishes and deliveries. */
+    /** Stops or resumes publishes and deliveries according to the current state. */
     public void updateServingState() {
         core.setRefusingPublishes(isPaused || !plannedMove.mayPublish());
         if (isPaused || mode != QueueMode.SERVING || !plannedMove.mayDeliver() || isDeliveryStopped.getAsBoolean()) {
@@ -86,7 +89,10 @@ public final class LeaderDriver {
         }
     }
 
-    /** A nack from a passive queue would drop the dead letters of a queue that has learnt of a promotion first. */
+    /**
+     * Handles an origin's message. A passive queue makes the origin retry, because a nack would drop the dead letters
+     * of a queue that applied a promotion earlier.
+     */
     public void onOriginMessage(OriginMessage.ToLeader message) {
         if (mode == QueueMode.PASSIVE) {
             core.refuse(message);
@@ -104,7 +110,7 @@ public final class LeaderDriver {
         copyHandler.handle(request, budget, nowNanos, callback);
     }
 
-    /** Commits, and answers what waited for that. */
+    /** Advances the commit point, and completes the requests that were waiting for it. */
     public void endOfBatch() {
         core.advance();
         queue.onCommitted(core.durable(), core.state().end());
@@ -120,7 +126,7 @@ public final class LeaderDriver {
         }
     }
 
-    /** The leadership is over. */
+    /** Called when the leadership ends. */
     public void close() {
         if (copyHandler != null) {
             copyHandler.close();

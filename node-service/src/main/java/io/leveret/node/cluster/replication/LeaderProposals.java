@@ -5,9 +5,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.replication.core.MetadataProposals;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 
-/**
- * Turns what the leader of one queue proposes into metadata commands. Nodes that metadata has forgotten are left out.
- */
+/** Converts a queue leader's proposals into metadata commands. Proposals about unknown nodes are dropped. */
 final class LeaderProposals implements MetadataProposals {
     private final long incarnation;
     private final ReplicaContext context;

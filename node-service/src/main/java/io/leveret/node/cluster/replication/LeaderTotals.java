@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts, for all leaders that this node has had, evictions and the messages that left or came back in an unusual way. Any thread. */
+/** Node-wide counters of mirror evictions and of dead-lettered, dropped and merged messages. Thread-safe. */
 public final class LeaderTotals {
     private final List<LongAdder> deadLettered = newCountersByReason();
     private final List<LongAdder> dropped = newCountersByReason();
@@ -29,27 +29,27 @@ public final class LeaderTotals {
                 .toList();
     }
 
-    /** Messages that went to a dead-letter exchange. */
+    /** Returns the number of messages sent to a dead-letter exchange. */
     public long deadLettered(QueueEvent.Reason reason) {
         return deadLettered.get(reason.ordinal()).sum();
     }
 
-    /** Messages that were removed from queues without a dead-letter exchange. */
+    /** Returns the number of messages dropped from queues without a dead-letter exchange. */
     public long dropped(QueueEvent.Reason reason) {
         return dropped.get(reason.ordinal()).sum();
     }
 
-    /** Dead letters that all their targets have committed. */
+    /** Returns the number of dead letters that all their targets have committed. */
     public long deadLettersConfirmed() {
         return deadLettersConfirmed.sum();
     }
 
-    /** Messages that came back from abandoned replicas. */
+    /** Returns the number of messages merged back from abandoned replicas. */
     public long merged() {
         return merged.sum();
     }
 
-    /** How often this node has evicted the mirrors on another. */
+    /** Returns how often this node has evicted the mirrors on the given node. */
     public long evictions(NodeName node) {
         return evictions.getOrDefault(node, 0L);
     }
@@ -62,7 +62,7 @@ public final class LeaderTotals {
         merged.increment();
     }
 
-    /** A sink that counts what it passes on to this one. */
+    /** Wraps a sink so that its messages are counted. */
     DeadLetterSink withCounters(DeadLetterSink sink) {
         return new DeadLetterSink() {
             @Override

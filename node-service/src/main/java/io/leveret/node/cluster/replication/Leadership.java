@@ -52,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One leadership of one queue on this node. It connects a {@link LeaderDriver} to the journal, the links and the metadata,
- * which begins it and ends it. Owned by the queue's executor.
+ * The leader role of a local replica during one epoch. Connects a {@link LeaderDriver} to the journal, the links and
+ * the metadata. Metadata changes start and end it. Owned by the queue's executor.
  */
 public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
@@ -75,13 +75,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final CorruptBodyRepairer bodyRepairer;
     private final LastCommitTracker commitTracker;
 
-    /** How fast mirrors are synchronised, by node number. Only {@link #status} uses it. */
+    /** Synchronisation rate of each mirror, by node number. Only used by {@link #status}. */
     private final Map<Integer, SyncRateMeter> syncRates = new HashMap<>();
 
     private final CoalescingTimer.Task delayedFlush;
     private final CoalescingTimer.Task lagCheck;
 
-    /** Whether this batch has an event that a client may wait for. Nobody waits for an ack, except in a transaction. */
+    /** Whether this batch has an event that a client may be waiting for. Acks only count inside a transaction. */
     private boolean needsImmediateFlush;
 
     private @Nullable ConfirmTrace trace;
@@ -119,7 +119,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                         (requests, callback) -> disk.read(
                                 requests, messages -> replica.executor().run(() -> callback.onRead(messages))),
                         context.deliveryMemory(),
-                        // A delayed message leaves as a dead letter does, but is none.
+                        // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
                         policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink),
                         inheritedEnd,
                         deliveredBeforeRestart == null
@@ -141,7 +141,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.admissionQueue = new AdmissionQueue(
                 replica, core, driver::onOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
-        // Only the first epoch of a queue is open before its leader has started.
+        // Only a queue's first epoch is already open when its leader starts.
         this.autoDelete = new AutoDelete(
                 replica.executor(),
                 policy.mode(),
@@ -169,7 +169,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return recentMessages;
     }
 
-    /** The queue for its consumers. */
+    /** Returns the queue that consumers subscribe to. */
     public QueueLeader queue() {
         return queue;
     }
@@ -178,7 +178,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return core;
     }
 
-    /** Policy, arguments or configuration changed. */
+    /** Applies a change of the policy, arguments or configuration. */
     void configure(QueuePolicy policy) {
         core.configure(policy.replication());
         restoreHandler.configure(policy.queue());
@@ -220,7 +220,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    /** Answers a {@link QueueCopyRequest.Checksum}, on any thread. */
+    /** Handles a {@link QueueCopyRequest.Checksum}. The callback may run on any thread. */
     void computeChecksums(IdRangeSet ids, Executor worker, Consumer<QueueCopyResponse> callback) {
         ChecksumPage page = ChecksumPage.select(core, ids);
         if (page == null) {
@@ -244,7 +244,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 }));
     }
 
-    /** Called at the end of each batch: commits, answers origins, and sends the events of the batch to the mirrors. */
+    /** Called at the end of each batch. Commits, responds to origins, and sends the batch's events to the mirrors. */
     void endOfBatch() {
         admissionQueue.endOfBatch();
         driver.endOfBatch();
@@ -297,7 +297,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         sampleCommits(nowNanos);
     }
 
-    /** Whether no time-out runs. */
+    /** Returns whether no timeout is pending. */
     boolean isIdle() {
         return core.isIdle() && admissionQueue.isEmpty() && !plannedMove().isInProgress();
     }
@@ -306,14 +306,14 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         commitTracker.sample(nowNanos, core.committed(), core.state().tailSize() > 0);
     }
 
-    /** The link to another replica has ended. */
+    /** Called when the link to another replica closes. */
     void onDisconnected(int node) {
-        streams.flush(core); // what waits must not count for the next session
+        streams.flush(core); // buffered events must not count towards the next session
         windows.remove(node);
         core.onDisconnected(node);
     }
 
-    /** Follows the next message. Who asks while a trace runs gets the same one. */
+    /** Traces the next message. Concurrent callers share the same trace. */
     CompletionStage<MessageTrace> traceNext() {
         if (trace != null) {
             return trace.result();
@@ -373,12 +373,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 bytes);
     }
 
-    /** The node has no majority, or has it again. */
+    /** Pauses this leader when the node loses the majority, and resumes it afterwards. */
     void setPaused(boolean paused) {
         driver.setPaused(paused);
     }
 
-    /** See {@link DeliveredIdsFile}. */
+    /** Stops delivering and records the delivered ids for the next startup. See {@link DeliveredIdsFile}. */
     void stopDeliveries() {
         context.deliveredIdsFile.recordDelivered(replica.generation(), epoch(), queue.deliveredIds());
         driver.updateServingState();
@@ -388,7 +388,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return driver.plannedMove();
     }
 
-    /** The mirror on that node is broken. This leader is in service, so an empty replica may take its place. */
+    /** Proposes to replace a failed mirror with an empty one, which is safe because this leader is healthy. */
     void rebuildMirror(NodeName node, long generation) {
         ReplicaSet placement = replica.peers().placement();
         if (placement == null || !placement.isOpened()) {
@@ -400,7 +400,6 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    /** The search for messages that the disk has lost. */
     CorruptBodyRepairer bodyRepairer() {
         return bodyRepairer;
     }
@@ -420,20 +419,20 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         backfillReader.close();
     }
 
-    /** The replica is out of service, and no other can lead: consumers are told. */
+    /** Ends the leadership and cancels the consumers, because the replica has failed and no other can lead. */
     void closeWithoutSuccessor() {
-        admissionQueue.close(); // first, because the broken queue may throw, and the windows are shared
+        admissionQueue.close(); // first, because the failed queue may throw, and other queues share the windows
         queue.cancelAndClose(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
         close();
     }
 
-    /** Whether this leader has proposed to delete the unused queue, or is about to. */
+    /** Returns whether this leader has proposed to delete the unused queue, or may be about to. */
     public boolean isDeletionPending() {
         return deleter.isDeleting() || autoDelete.isDecisionPending();
     }
 
     /**
-     * Closes a consumer whose link ended. If its node lives, the consumer soon comes back over the next link, so an
+     * Closes a consumer whose link has closed. If its node is alive, the consumer will reconnect shortly, so an
      * auto-delete queue waits for it.
      */
     public void closeLostConsumer(LeaderSubscription consumer) {
@@ -443,12 +442,12 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         isConsumerLost = false;
     }
 
-    /** A client has declared the queue. */
+    /** Called when a client declares the queue. */
     public void onDeclared() {
         autoDelete.onDeclared();
     }
 
-    /** A consumer is about to leave because its node has no majority. Its client may return. */
+    /** Called before a consumer is closed because its node has lost the majority. Its client may reconnect. */
     public void onConsumerInterrupted() {
         autoDelete.onConsumerLost();
     }
@@ -479,7 +478,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        // Events must not arrive after a message that was sent after them.
+        // Flush first, so that this message does not overtake buffered events.
         streams.flush(core);
         boolean isNewSession = message instanceof ReplicaMessage.Adopt
                 || message instanceof ReplicaMessage.CutBegin
@@ -492,7 +491,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions) {
-        // A mirror that comes back may lack more than it can get at once: the rest need not be encoded.
+        // A returning mirror may lack more events than fit into its window. Skip encoding the rest.
         if (sessions.size() != 1 || !windows.isFull(sessions.get(0))) {
             streams.add(event, disk.encodedHead(event), sessions, core);
         }
@@ -512,7 +511,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     @Override
     public long backlogNanos(int node) {
-        // A mirror that hangs must leave before the publishes that wait for it are nacked.
+        // A stalled mirror must leave the in-sync set before the publishes that wait for it are nacked.
         return Math.min(context.peerBacklog.backlogNanos(node), context.settings.publishDeadlineNanos() * 3 / 4);
     }
 

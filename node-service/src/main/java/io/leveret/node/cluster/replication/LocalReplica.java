@@ -20,16 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The local replica of one queue. It leads or mirrors, as the metadata says, and keeps one state throughout:
+ * The local replica of one queue. It acts as leader or mirror according to the metadata, and keeps its state across
+ * role changes:
  *
  * <pre>
  * MIRROR ──this node leads a new epoch──► LEADER ──another epoch──► MIRROR
- *    └────────── a task of the queue failed ──────────► out of service, until its {@link ReplicaRebuild} is over
- *    └────── queue deleted · replica removed or of another generation ──────► CLOSED, its journal stream is dropped
+ *    └────────── a task of the queue failed ──────────► out of service until its {@link ReplicaRebuild} completes
+ *    └────── queue deleted · replica removed or replaced ──────► CLOSED, its journal stream is dropped
  * </pre>
  *
- * Metadata, messages of peers and origins, the journal and the clock call this class. It passes their inputs to {@link
- * Leadership} or {@link Mirroring}, and ends each batch of inputs once. One executor owns a replica for life.
+ * This class receives metadata, messages from peers and origins, journal notifications and ticks. It forwards them to
+ * {@link Leadership} or {@link Mirroring}, and runs the end-of-batch work once per batch. A replica is owned by the
+ * same executor for its whole lifetime.
  */
 public final class LocalReplica implements ReplicaLoop.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
@@ -38,7 +40,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private final SuccessorSelector successorSelector;
     private final ReplicaRebuild rebuild;
 
-    /** After a fault the state is another one. A thread that still sees the former parts finds the same name. */
+    /** Replaced after a failure. Other threads may see the old instance, which has the same name and ids. */
     private ReplicaComponents components;
 
     private final PendingHellos pendingHellos = new PendingHellos();
@@ -53,10 +55,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     private volatile boolean hasPlacement;
 
     /**
-     * What a replica begins with.
+     * The initial state of a replica.
      *
-     * @param generation tells this replica from former ones of the same queue on this node
-     * @param isRecovered whether the state was read back from the journal; otherwise the replica begins a new stream
+     * @param generation distinguishes this replica from earlier replicas of the same queue on this node
+     * @param isRecovered whether the state was recovered from the journal; if not, the replica starts a new stream
      */
     record InitialState(
             QueueName name,
@@ -139,25 +141,28 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return components.disk();
     }
 
-    /** The leadership of that epoch, if this node has it and may serve. Called on the executor. */
+    /** Returns the leadership of the given epoch, or null if this replica does not hold it. Call on the executor. */
     public @Nullable Leadership leadership(long epoch) {
         Leadership current = leadership;
         return current != null && current.epoch() == epoch ? current : null;
     }
 
-    /** Whether this node leads the queue, as far as it knows. Any thread. */
+    /** Returns whether this node leads the queue according to its local metadata. May be called from any thread. */
     public boolean isLeading() {
         return isLeading;
     }
 
-    /** Whether it has had its first placement, before which it would ignore other replicas. Any thread. */
+    /**
+     * Returns whether the first placement has arrived. Until then, messages from other replicas would be ignored. May
+     * be called from any thread.
+     */
     boolean hasPlacement() {
         return hasPlacement;
     }
 
     // ---- metadata
 
-    /** Newer metadata of this queue, which contains this replica. */
+    /** Applies a newer placement, which must include this replica. */
     void updatePlacement(ReplicaSet newPlacement) {
         components.executor().assertInExecutor();
         hasPlacement = true;
@@ -229,7 +234,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         current.updatePlacement(newPlacement);
     }
 
-    /** Policy, arguments or configuration changed. */
+    /** Applies a change of the policy, arguments or configuration. */
     void configure(QueuePolicy newPolicy) {
         components.executor().assertInExecutor();
         policy = newPolicy;
@@ -241,9 +246,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     /**
-     * Ends this replica and drops its journal stream.
+     * Closes this replica and drops its journal stream.
      *
-     * @param isDeleted whether the queue itself was deleted: then its consumers are told
+     * @param isDeleted whether the queue itself was deleted, in which case its consumers are cancelled
      */
     void close(boolean isDeleted) {
         components.executor().assertInExecutor();
@@ -267,7 +272,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         bodyEvictor.close();
     }
 
-    /** The node lost the Raft majority, or has it again. Without a majority a leader neither accepts nor delivers. */
+    /** Pauses or resumes the leader. Without a Raft majority, a leader neither accepts nor delivers messages. */
     void setPaused(boolean isPaused) {
         if (leadership != null) {
             leadership.setPaused(isPaused);
@@ -276,7 +281,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     // ---- planned moves
 
-    /** The node stops: moves the leadership to another member of the in-sync set, if there is one. */
+    /** Called at shutdown. Moves the leadership to another in-sync replica, if there is one. */
     void handOverLeadership() {
         if (leadership != null) {
             successorSelector.startShutdownMove(
@@ -285,7 +290,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Moves the leadership of that epoch to another member of the in-sync set. */
+    /** Moves the leadership of the given epoch to another in-sync replica. */
     void moveLeadershipTo(NodeName target, long epoch) {
         Leadership currentLeadership = leadership(epoch);
         if (currentLeadership != null) {
@@ -297,14 +302,14 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Whether this node stops and the leadership has not moved yet. Any thread. */
+    /** Returns whether the node is stopping and the leadership has not moved yet. May be called from any thread. */
     boolean isHandingOver() {
         return successorSelector.isStopping();
     }
 
     // ---- origins and peers
 
-    /** A message of an origin, on this node or another. */
+    /** Handles a message from a local or remote origin. */
     public void onOriginMessage(OriginMessage.ToLeader message) {
         Leadership currentLeadership = leadership;
         if (rebuild.unavailableReason() != null) {
@@ -317,7 +322,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Runs the task when the publishes that wait for admission are in the queue, or refused. Called on the executor. */
+    /** Runs the task once the publishes awaiting admission are enqueued or rejected. Call on the executor. */
     public void runAfterPublishes(Runnable task) {
         if (leadership == null) {
             task.run();
@@ -326,7 +331,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Runs a basic.get. It waits for earlier publishes only if they could change its result. Called on the executor. */
+    /** Runs a basic.get, after earlier publishes only if they could change its result. Call on the executor. */
     public void runGet(Runnable getTask) {
         if (hasWaitingPublishes() && isHeadStable()) {
             getTask.run();
@@ -335,7 +340,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** Whether a message is ready, and no later publish can overtake or drop it. */
+    /** Returns whether a message is ready, and no later publish can overtake or drop it. */
     private boolean isHeadStable() {
         return leadership != null
                 && policy.queue().maxPriority() == 0
@@ -343,12 +348,12 @@ public final class LocalReplica implements ReplicaLoop.Listener {
                 && leadership.queue().counts().ready() > 0;
     }
 
-    /** Called on the executor. */
+    /** Must be called on the executor. */
     public boolean hasWaitingPublishes() {
         return leadership != null && !leadership.admissionQueue().isEmpty();
     }
 
-    /** A message of another replica. */
+    /** Handles a message from another replica. */
     void onReplicaMessage(PeerLink link, int node, ReplicaMessage message) {
         if (!useLink(link, node)) {
             return;
@@ -364,7 +369,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         components.endOfBatchTask().schedule();
     }
 
-    /** There is a link to the node. */
+    /** Called when a link to the node opens. */
     void onLinkUp(PeerLink link, int node) {
         useLink(link, node);
     }
@@ -503,11 +508,11 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    // ---- faults
+    // ---- failures
 
     /**
-     * A task of this queue has broken an invariant. The replica stops, and the node goes on with all others. What the
-     * task was doing has not been answered, so nothing that was confirmed depends on it.
+     * Takes the replica out of service after one of its tasks has thrown. Other replicas keep running. The task's work
+     * has not been acknowledged yet, so no confirm depends on it.
      */
     private void onFailure(Throwable cause) {
         if (rebuild.hasFailed() || isClosed) {
@@ -535,7 +540,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         rebuild.recoverState(components.executor(), state().isDurable(), this::onRecovered);
     }
 
-    /** The journal has told what this replica has. The state in memory may be half changed by the task that failed. */
+    /** Installs the state recovered from the journal. The failed task may have left the old one inconsistent. */
     private void onRecovered(ReplicaState state) {
         if (isClosed) {
             return;
@@ -550,14 +555,14 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     /**
-     * Why nobody can use the queue: this node leads it, a fault has broken it, and no other replica is in sync. Null
-     * for any other queue. Any thread.
+     * Returns the reason why the queue is unavailable, or null. That is the case if this node leads it, the replica has
+     * failed, and no other replica is in sync. May be called from any thread.
      */
     public @Nullable String unavailableReason() {
         return rebuild.unavailableReason();
     }
 
-    /** Why this replica takes no part, whether it leads or not; null while it is in service. Any thread. */
+    /** Returns the reason why this replica is out of service, or null. May be called from any thread. */
     @Nullable
     String failureReason() {
         return rebuild.failureReason();
@@ -565,7 +570,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     // ---- operators and listings
 
-    /** @return false when this node does not lead the queue */
+    /** Runs the action on the leader. Returns false if this node does not lead the queue. */
     boolean runOnLeader(Consumer<LeaderCore> action) {
         Leadership currentLeadership = leadership;
         if (currentLeadership == null) {
@@ -576,7 +581,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return true;
     }
 
-    /** How far the mirrors are, or null when this node does not lead the queue. */
+    /** Returns the replication progress of the mirrors, or null if this node does not lead the queue. */
     @Nullable
     ReplicationStatus status() {
         return leadership == null ? null : leadership.status();

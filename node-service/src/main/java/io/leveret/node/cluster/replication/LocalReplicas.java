@@ -37,26 +37,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas of this node, from its start to its stop. Nothing is led, mirrored or served before this node has
- * applied the metadata by which it is up: see docs/internals/replication.md, "A node starts, stops or loses the
- * majority".
+ * Manages the replicas of this node from startup to shutdown. The node leads, mirrors and serves nothing until it has
+ * applied its own NodeUp. See docs/internals/replication.md, "A node starts, stops or loses the majority".
  *
  * <pre>
- * new ── recover() ── sortOut() ── start() ─────► NodeUp proposed ── applied here ──► serving
- *                                                     ▲                                │ NodeDown of this boot applied
- *                                                     └────────────────────────────────┘
+ * new ── recover ── apply retention ── start ───► NodeUp proposed ── applied locally ──► serving
+ *                                                     ▲                                     │ NodeDown of this boot
+ *                                                     └─────────────────────────────────────┘
  * </pre>
  *
- * The first event loop applies the metadata, in the order of its log.
+ * Metadata is applied on the first event loop, in log order.
  */
 public final class LocalReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicas.class);
     private static final long MOVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /**
-     * The parts of the node that replicas need.
-     *
-     */
+    /** The node's components that replicas depend on. */
     public record Dependencies(
             MetadataStore store,
             Journal journal,
@@ -75,7 +71,7 @@ public final class LocalReplicas {
     private final NodeUpProposer nodeUpProposer;
     private final PlannedMoveRequests moveRequests;
     private final CompletableFuture<Void> servingFuture = new CompletableFuture<>();
-    /** From {@link #recover} until the replicas are open. */
+    /** Non-null from {@link #recover} until the replicas are open. */
     private @Nullable StoredReplicas storedReplicas;
     /** Set by {@link #applyRetention}. */
     private @Nullable StartupReplicaReport startupReport;
@@ -110,16 +106,14 @@ public final class LocalReplicas {
         transport.register(PeerServiceId.REPLICAS, service);
         transport.addListener(service);
         journal.addDurableListener(position -> loops.forEach(ReplicaLoop::onDurable));
-        store.addListener(context.deletionLog); // first, because a deletion ends the leadership that expects it
+        store.addListener(
+                context.deletionLog); // first, because a deletion closes the leadership that recorded its cause
         store.addListener(this::onMetadataChanged);
         store.addMajorityListener(new LeaderPauser());
         DepartedNodeDisconnector.register(store, transport);
     }
 
-    /**
-     * Pauses all leaders while this node has no majority. Another node may lead their queues already, so they neither
-     * accept nor deliver.
-     */
+    /** Pauses all leaders while this node has no majority, because another node may already lead their queues. */
     private final class LeaderPauser implements MajorityListener {
         @Override
         public void onMajorityLost() {
@@ -138,7 +132,7 @@ public final class LocalReplicas {
         }
     }
 
-    /** Reads all replicas back, in the calling thread. Before {@link #start}. */
+    /** Recovers all replicas from the journal on the calling thread. Must be called before {@link #start}. */
     public void recover() {
         StoredReplicas recovered = new StoredReplicas(context.journal);
         storedReplicas = recovered;
@@ -149,7 +143,10 @@ public final class LocalReplicas {
                 recovered.corruptReplicas().reasons().size());
     }
 
-    /** See {@link StartupReplicaReport#applyRetention}. In the calling thread, when the metadata has caught up and before {@link #start}. */
+    /**
+     * Runs {@link StartupReplicaReport#applyRetention} on the calling thread. Must be called after the metadata has
+     * caught up and before {@link #start}.
+     */
     public void applyRetention(StoredMetadata storedMetadata, boolean isReturning, SetAsideStore setAside)
             throws IOException {
         startupReport = StartupReplicaReport.applyRetention(
@@ -164,12 +161,12 @@ public final class LocalReplicas {
         return new ReplicaRetentionPolicy(image, store.localNode(), store.storeId());
     }
 
-    /** What {@link #recover} has found. */
+    /** Returns the message counts from {@link #recover}. */
     public RecoveredMessageCounts recoveredCounts() {
         return context.recoveredCounts;
     }
 
-    /** Proposes that this node is up. @return completes when this node has applied that, and serves */
+    /** Proposes NodeUp. The stage completes when this node has applied it and is serving. */
     public CompletionStage<Void> start() {
         StartupReplicaReport report = Objects.requireNonNull(startupReport, "the replicas are not sorted out");
         executor.execute(() -> {
@@ -191,22 +188,22 @@ public final class LocalReplicas {
     }
 
     /**
-     * Sets where leaders of this node send their answers. Called once, before {@link #start}: the queue directory,
-     * which takes the answers, is built after this object and needs it.
+     * Sets the sink for the responses of local leaders. Must be called once, before {@link #start}. The sink is the
+     * queue directory, which depends on this object and is therefore created later.
      */
     public void setOriginSink(OriginSink sink) {
         context.setOriginSink(sink);
     }
 
     /**
-     * Sets where the dead letters of queues that this node leads go. Called once, before {@link #start}: the publisher
-     * of dead letters needs the queue directory, which is built after this object.
+     * Sets the dead-letter sinks for local leaders. Must be called once, before {@link #start}. The dead-letter
+     * publisher depends on the queue directory, which is created after this object.
      */
     public void setDeadLetterSinkFactory(DeadLetterSinkFactory factory) {
         context.setDeadLetterSinkFactory(factory);
     }
 
-    /** Sets the memory that deliveries draw on. Called once, before {@link #start}. */
+    /** Sets the memory pool for deliveries. Must be called once, before {@link #start}. */
     public void setDeliveryMemory(DeliveryMemory memory) {
         context.setDeliveryMemory(memory);
     }
@@ -215,12 +212,12 @@ public final class LocalReplicas {
         return context.deliveryMemory();
     }
 
-    /** Sets whom leaders ask before they delete an unused queue. Called once, before {@link #start}. */
+    /** Sets the source that leaders query before deleting an unused queue. Call once, before {@link #start}. */
     public void setUsageSource(UsageSource source) {
         context.setUsageSource(source);
     }
 
-    /** The local replica of a queue, or null. Any thread. */
+    /** Returns the local replica of a queue, or null. May be called from any thread. */
     public @Nullable LocalReplica replica(long incarnation) {
         return replicas.find(incarnation);
     }
@@ -230,17 +227,17 @@ public final class LocalReplicas {
         return context.settings.autoDeleteGraceNanos();
     }
 
-    /** The memory that the bodies of all queues take. */
+    /** Returns the memory budget for the message bodies of all queues. */
     public MemoryBudget budget() {
         return context.memoryBudget;
     }
 
-    /** A memory or disk alarm began or ended. Mirrors get no older messages while it lasts. Any thread. */
+    /** Pauses backfills during a memory or disk alarm, or resumes them. May be called from any thread. */
     public void setBackfillPaused(boolean isPaused) {
         context.syncScheduler.setBackfillPaused(isPaused);
     }
 
-    /** Whether the body may cross a link once for all queues of the message. Any thread. */
+    /** Returns whether the body may be sent once per link for all its queues. May be called from any thread. */
     public boolean mayShareBody(Message message) {
         return context.mayShareBody(message);
     }
@@ -268,7 +265,7 @@ public final class LocalReplicas {
         context.lossTracker.onMetadataChanged(delta, image, store.localNode());
     }
 
-    /** Proposes that this node is up, if it was reported down. It must be able to serve first. */
+    /** Proposes NodeUp again if this node was marked as down but is able to serve. */
     private void rejoinIfMarkedDown() {
         if (isServing && !isStopping && store.hasMajority() && !nodeUpProposer.isApplied(store.cluster())) {
             nodeUpProposer.propose();
@@ -282,7 +279,7 @@ public final class LocalReplicas {
         }
     }
 
-    /** The node is up. */
+    /** Opens the replicas once this node is marked as up. */
     private void startServing(ClusterImage image) {
         isServing = true;
         StoredReplicas recovered = Objects.requireNonNull(storedReplicas);
@@ -292,8 +289,7 @@ public final class LocalReplicas {
         context.lossTracker.recordStartupLosses(corrupt.descriptions(image, store.localNode()));
         assignedReplicas.open(recovered.states(), image);
         nodeUpProposer.setReport(StartupReplicaReport.EMPTY);
-        // The first release writes a new manifest. Before this point the next start would miss the damage of the old
-        // one.
+        // The first reclaim rewrites the manifest. Any earlier, and a restart would miss corruption in the old one.
         context.journal.setReclaimHandler(new ReplicaReclaimHandler(replicas, executor));
         if (servingFuture.complete(null)) {
             LOG.info(
@@ -306,12 +302,12 @@ public final class LocalReplicas {
     // ---- stopping
 
     /**
-     * Moves all leaderships to other nodes, then tells the cluster that this node leaves. Leaders refuse new publishes,
-     * which their origins keep, and move when all that they have accepted is committed.
+     * Moves all leaderships to other nodes, then announces that this node is leaving. Leaders reject new publishes,
+     * which their origins retain, and hand over once everything they have accepted is committed.
      *
-     * @param timeoutNanos after this time the node leaves although some queues have not moved
-     * @param beforeLeaving runs after the moves, while the other nodes still keep their links to this one
-     * @return completes when the cluster knows that this node leaves, or the time is over
+     * @param timeoutNanos the time after which the node leaves even if some queues have not moved
+     * @param beforeLeaving runs after the moves, while the other nodes still have links to this one
+     * @return a stage that completes when the departure is committed, or the timeout expires
      */
     public CompletionStage<Void> stop(long timeoutNanos, Runnable beforeLeaving) {
         CompletableFuture<Void> departed = new CompletableFuture<>();
@@ -328,7 +324,7 @@ public final class LocalReplicas {
         return departed;
     }
 
-    /** The node stops: its durable queues without mirrors deliver no more, and tell {@link #deliveredIdsFile}. */
+    /** At shutdown, stops deliveries from durable unmirrored queues and records them in {@link #deliveredIdsFile}. */
     public CompletionStage<Void> stopDeliveries() {
         return CompletableFuture.allOf(replicas.all().stream()
                 .map(replica -> CompletableFuture.runAsync(() -> stopDeliveries(replica), replica.executor()))
@@ -344,7 +340,6 @@ public final class LocalReplicas {
         }
     }
 
-    /** What queues without mirrors keep over a planned stop. */
     public DeliveredIdsFile deliveredIdsFile() {
         return context.deliveredIdsFile;
     }
@@ -362,19 +357,22 @@ public final class LocalReplicas {
                 .whenComplete((outcome, failure) -> departed.complete(null));
     }
 
-    /** Asks the leader of the step's epoch to move its leadership. Any thread; harmless when repeated or too late. */
+    /**
+     * Requests a planned move from the leader of the step's epoch. Repeated or late requests are harmless. May be
+     * called from any thread.
+     */
     public void requestMove(ClusterCommand.Move.Step step) {
         moveRequests.requestMove(step);
     }
 
     // ---- operators and listings
 
-    /** sync_queue: the leader, if here, sends its mirrors the messages that they lack. @return whether it is here */
+    /** Implements sync_queue. Completes with false if this node does not lead the queue. */
     public CompletionStage<Boolean> synchronise(QueueName name) {
         return runOnLeader(name, LeaderCore::synchronise);
     }
 
-    /** cancel_sync_queue. @return whether the leader is here */
+    /** Implements cancel_sync_queue. Completes with false if this node does not lead the queue. */
     public CompletionStage<Boolean> cancelSynchronise(QueueName name) {
         return runOnLeader(name, LeaderCore::cancelSynchronise);
     }
@@ -386,7 +384,10 @@ public final class LocalReplicas {
                 : CompletableFuture.supplyAsync(() -> replica.runOnLeader(action), replica.executor());
     }
 
-    /** Follows the next message of a queue to its confirm. Fails with {@link QueueUnavailableException} when the leader is not here. */
+    /**
+     * Traces the next message of a queue until it is confirmed. Fails with {@link QueueUnavailableException} if this
+     * node does not lead the queue.
+     */
     public CompletionStage<MessageTrace> traceNext(QueueName name) {
         QueuePlacement placement = store.cluster().placement(name);
         LocalReplica replica = find(name);
@@ -404,7 +405,7 @@ public final class LocalReplicas {
                         replica.executor());
     }
 
-    /** The state of a queue's replicas as its leader sees it, or null when the leader is not here. */
+    /** Completes with the queue's replication status, or with null if this node does not lead the queue. */
     public CompletionStage<@Nullable ReplicationStatus> status(QueueName name) {
         LocalReplica replica = find(name);
         return replica == null
@@ -412,7 +413,10 @@ public final class LocalReplicas {
                 : CompletableFuture.supplyAsync(replica::status, replica.executor());
     }
 
-    /** Reads all replicas of this node, each in a task of its own. One that fails to answer is left out. Any thread. */
+    /**
+     * Collects the statistics of all local replicas, each in its own task. Replicas whose task fails are omitted. May
+     * be called from any thread.
+     */
     public CompletionStage<List<ReplicaStatistics>> collectStatistics() {
         List<CompletableFuture<ReplicaStatistics>> futures = new ArrayList<>();
         for (LocalReplica replica : replicas.all()) {
@@ -425,7 +429,7 @@ public final class LocalReplicas {
                         .toList());
     }
 
-    /** The sums over all leaderships of this node. Any thread. */
+    /** Returns the cumulative counters of all local leaders. May be called from any thread. */
     public LeaderTotals totals() {
         return context.totals;
     }
@@ -435,7 +439,7 @@ public final class LocalReplicas {
         return placement == null ? null : replicas.find(placement.incarnation());
     }
 
-    /** The replicas of this node that are out of service or have lost messages. Any thread. */
+    /** Returns the local replicas that are out of service or have lost messages. May be called from any thread. */
     public List<ReplicaProblem> failures() {
         List<ReplicaProblem> failures = new ArrayList<>();
         for (LocalReplica replica : replicas.all()) {
@@ -449,7 +453,7 @@ public final class LocalReplicas {
         return failures;
     }
 
-    /** The names of the queues that this node leads, sorted. Any thread. */
+    /** Returns the sorted names of the queues that this node leads. May be called from any thread. */
     public List<QueueName> ledQueues() {
         return replicas.all().stream()
                 .filter(LocalReplica::isLeading)

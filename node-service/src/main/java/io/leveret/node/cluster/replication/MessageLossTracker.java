@@ -10,34 +10,34 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers for operators which queues have lost messages on this node by damage on disk. An entry stays until another
- * replica has brought back what it had, or until the node starts again. Any thread. Bound: one entry for each queue.
+ * Tracks, for operators, which queues have lost messages on this node to disk corruption. An entry is kept until
+ * another replica has restored the messages, or the node restarts. Thread-safe. Bound: one entry per queue.
  */
 final class MessageLossTracker {
     private record Loss(String reason, boolean isPermanent) {}
 
     private final Map<Long, Loss> lossesByQueue = new ConcurrentHashMap<>();
 
-    /** Adds what the start of the node has found. @param reasons a sentence for each queue, by incarnation */
+    /** Records the losses detected at startup, given as a description per queue incarnation. */
     void recordStartupLosses(Map<Long, String> reasons) {
         reasons.forEach((incarnation, reason) -> lossesByQueue.put(incarnation, new Loss(reason, false)));
     }
 
-    /** No replica can read the message. */
+    /** Records that a message was dropped because no replica can read it. */
     void recordDropped(long incarnation, MessageId id) {
         lossesByQueue.put(
                 incarnation,
                 new Loss("messages were corrupt on every replica and are lost, the last one is " + id, true));
     }
 
-    /** What the queue with this incarnation has lost, or null. */
+    /** Returns a description of the queue's loss, or null if there is none. */
     @Nullable
     String reason(long incarnation) {
         Loss loss = lossesByQueue.get(incarnation);
         return loss == null ? null : loss.reason;
     }
 
-    /** Forgets what is made up for. */
+    /** Removes the losses that have been repaired, or whose replica no longer exists. */
     void onMetadataChanged(ClusterDelta delta, ClusterImage image, NodeName self) {
         if (delta.isReload()) {
             lossesByQueue

@@ -17,19 +17,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the events of one queue to its mirrors. An event is encoded once, for the journal and all mirrors. The events
- * of a batch go to each mirror in one frame, or in several when they are many. Each frame also tells how far the log is
- * committed. Owned by the queue's executor.
+ * Sends one queue's events to its mirrors. Each event is encoded once for the journal and all mirrors. The events of a
+ * batch are sent to each mirror in one frame, or in several if they do not fit. Each frame also carries the commit
+ * point. Owned by the queue's executor.
  */
 final class MirrorStreams {
-    /** The largest frame, unless a single event is larger: as much as the socket takes at a time. */
+    /** Maximum frame size, which matches one socket write. A single event may exceed it. */
     private static final int MAX_FRAME_BYTES = 128 << 10;
 
     private final ReplicaContext context;
     private final ReplicaLinks links;
     private final MirrorWindows windows;
 
-    /** The events that wait, and the sessions that get them. */
+    /** The buffered events, and the sessions to which they will be sent. */
     private final List<ByteBuffer> buffers = new ArrayList<>();
 
     private List<MirrorSession> receivers = List.of();
@@ -37,12 +37,12 @@ final class MirrorStreams {
     private int bufferedBytes;
     private boolean hasPersistent;
 
-    /** A merge does not pass the {@link AdmissionQueue}, so only the mirror's window bounds it. */
+    /** Merged messages bypass the {@link AdmissionQueue}, so only the mirror's window limits them. */
     private boolean hasMerged;
 
     private MessageId lastEvent = MessageId.ZERO;
 
-    /** The sessions that have not heard of the last commit. */
+    /** The sessions that have not been sent the latest commit point. */
     private List<MirrorSession> sessionsAwaitingCommit = List.of();
 
     MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
@@ -51,7 +51,7 @@ final class MirrorStreams {
         this.windows = windows;
     }
 
-    /** @param sessions a list that never changes */
+    /** @param sessions an immutable list */
     void add(ReplicaRecord.Event event, ByteBuffer header, List<MirrorSession> sessions, LeaderCore core) {
         if (!sessions.equals(receivers)) {
             flush(core);
@@ -64,7 +64,7 @@ final class MirrorStreams {
         hasMerged |= event instanceof ReplicaRecord.Merged merged && !merged.isFromActive();
         hasPersistent |= message != null && message.isPersistent();
         if (message != null && context.mayShareBody(message)) {
-            // A shared body can only be the end of a frame.
+            // A shared body must be the last part of a frame.
             buffers.remove(buffers.size() - 1);
             send(receivers, message.body(), core);
         } else if (bufferedBytes > MAX_FRAME_BYTES) {
@@ -72,19 +72,19 @@ final class MirrorStreams {
         }
     }
 
-    /** More is committed. These sessions hear of it with their next events, or by {@link #flushAll}. */
+    /** Called when the commit point advances. It is sent with the next events, or by {@link #flushAll}. */
     void onCommitted(List<MirrorSession> sessions) {
         sessionsAwaitingCommit = sessions;
     }
 
-    /** Sends the events that wait, if there are any. */
+    /** Sends the buffered events, if any. */
     void flush(LeaderCore core) {
         if (eventCount > 0) {
             send(receivers, null, core);
         }
     }
 
-    /** Sends the events that wait, and tells the last commit even without events. */
+    /** Sends the buffered events, and sends the commit point even if there are none. */
     void flushAll(LeaderCore core) {
         flush(core);
         if (!sessionsAwaitingCommit.isEmpty()) {

@@ -14,11 +14,11 @@ import io.leveret.node.cluster.replication.flow.SyncScheduler;
 import java.util.List;
 
 /**
- * A local replica while it is a mirror: a {@link MirrorCore} with its journal and its links. {@link Leadership} is the
- * counterpart while the replica leads. Owned by the queue's executor.
+ * The mirror role of a local replica. Connects a {@link MirrorCore} to the journal and the links. {@link Leadership} is
+ * the counterpart for the leader role. Owned by the queue's executor.
  */
 final class Mirroring implements ReplicaOutput {
-    /** More is answered at once, because the leader keeps events in memory until then. */
+    /** Above this size events are acked immediately, because the leader keeps them in memory until then. */
     private static final int MAX_UNACKED_BYTES = 128 << 10;
 
     private final ReplicaComponents replica;
@@ -26,7 +26,7 @@ final class Mirroring implements ReplicaOutput {
 
     private boolean isClosed;
 
-    /** Whether all that came since the last answer went to the journal. */
+    /** Whether everything received since the last ack was written to the journal. */
     private boolean isAllJournalled = true;
 
     private int journalledEventCount;
@@ -34,7 +34,7 @@ final class Mirroring implements ReplicaOutput {
     private long unackedBytes;
 
     /**
-     * @param boot of this node's process
+     * @param boot the boot number of this node's process
      * @param lastHelloNumber the number of the last Hello that this replica sent in this boot, or 0
      */
     Mirroring(ReplicaComponents replica, long boot, long lastHelloNumber) {
@@ -52,7 +52,7 @@ final class Mirroring implements ReplicaOutput {
         return core;
     }
 
-    /** Newer metadata, by which another node leads the queue, or none. */
+    /** Applies a newer placement in which this node is not the leader. */
     void updatePlacement(ReplicaSet newPlacement) {
         long previousEpoch = core.epoch();
         core.updatePlacement(newPlacement);
@@ -65,14 +65,14 @@ final class Mirroring implements ReplicaOutput {
         }
     }
 
-    /** Takes a message of another replica. */
+    /** Handles a message from another replica. */
     void onMessage(int node, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToMirror toMirror) {
             onLeaderMessage(node, toMirror);
         }
     }
 
-    /** The link to a node has ended. */
+    /** Called when the link to a node closes. */
     void onDisconnected(int node) {
 
         core.onDisconnected(node);
@@ -86,8 +86,8 @@ final class Mirroring implements ReplicaOutput {
     }
 
     /**
-     * Answers the leader. A persistent message is confirmed only after the fsync, so one answer at that time also tells
-     * that it was received. A transient message has no fsync to wait for.
+     * Sends an ack to the leader if one is due. A persistent message is only confirmed after the fsync, so a single ack
+     * at that point also reports its receipt. Transient messages are acked without waiting.
      */
     void endOfBatch() {
         if (!isAllJournalled
@@ -101,13 +101,13 @@ final class Mirroring implements ReplicaOutput {
         }
     }
 
-    /** Also answers while the disk hangs. */
+    /** Also sends a pending ack, even if the disk is stalled. */
     void tick() {
         core.tick();
         core.flush();
     }
 
-    /** This replica leads, or is closed. */
+    /** Called when this replica becomes the leader or is closed. */
     void close() {
         isClosed = true;
     }
@@ -143,7 +143,7 @@ final class Mirroring implements ReplicaOutput {
     public void readForMerge(ReplicaMessage.SessionId session, IdRangeSet coveredIds, List<LiveMessage> messages) {
         PeerLink link = replica.links().link(core.leader());
         if (link == null) {
-            return; // the session has ended with its link
+            return; // the session ended with its link
         }
         SyncScheduler.Request request =
                 new SyncScheduler.Request(link, SyncScheduler.MERGE_PRIORITY, BackfillReader.totalBytes(messages));

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The numbers of the nodes. A number is never given to another node. A node keeps its number when it is renamed. */
+/** Maps between node names and numbers. Numbers are never reused, and a renamed node keeps its number. */
 public record NodeNumbers(Map<Integer, NodeName> names, Map<NodeName, Integer> numbers) {
-    /** The number of a node that metadata does not know. */
+    /** Returned for a node that is not in the metadata. */
     public static final int UNKNOWN = -1;
 
     public static NodeNumbers of(ClusterImage image) {

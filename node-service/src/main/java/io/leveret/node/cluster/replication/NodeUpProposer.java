@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes to the metadata that this node is up, until the node has applied that itself. Owned by one executor. Bound:
- * one proposal at a time.
+ * Proposes NodeUp for this node, and retries until it has been applied locally. Owned by one executor. Bound: one
+ * proposal at a time.
  */
 final class NodeUpProposer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUpProposer.class);
@@ -26,7 +26,7 @@ final class NodeUpProposer {
     private boolean isProposing;
     private boolean isStopped;
 
-    /** @param onApplied runs on the executor whenever a proposal finds that the node is up */
+    /** @param onApplied runs on the executor whenever the node is found to be marked as up */
     NodeUpProposer(MetadataStore store, SerialExecutor executor, NodeRole role, Runnable onApplied) {
         this.store = store;
         this.executor = executor;
@@ -34,12 +34,12 @@ final class NodeUpProposer {
         this.onApplied = onApplied;
     }
 
-    /** Sets what the proposal says of the replicas. */
+    /** Sets the replica report to include in the proposal. */
     void setReport(StartupReplicaReport newReport) {
         report = newReport;
     }
 
-    /** Whether the image has this node as up, with this boot and this data directory. */
+    /** Returns whether the image marks this node as up, with the current boot and data directory. */
     boolean isApplied(ClusterImage image) {
         ClusterNode node = image.node(store.localNode());
         return node != null
@@ -77,7 +77,7 @@ final class NodeUpProposer {
         }
     }
 
-    /** The node stops: it is not proposed as up any more. */
+    /** Stops proposing, because the node is shutting down. */
     void stop() {
         isStopped = true;
     }

@@ -3,9 +3,9 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.cluster.replication.core.OriginMessage;
 import io.leveret.node.runtime.SerialExecutor;
 
-/** Sends the answers of leaders on this node to the origin of a channel, on this node or another. */
+/** Sends the responses of local leaders to a channel's origin, which may be local or remote. */
 @FunctionalInterface
 public interface OriginSink {
-    /** @param queueExecutor the queue's executor, which is calling */
+    /** @param queueExecutor the queue's executor, on which this method is called */
     void sendToOrigin(long incarnation, SerialExecutor queueExecutor, OriginMessage.ToOrigin message);
 }

@@ -8,8 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Hellos of mirrors whose metadata is newer than that of this replica: it leads next, or they were just added. A dropped
- * Hello would be repeated only at a tick. Owned by the queue's executor. Bound: one for each peer.
+ * Buffers Hellos from mirrors whose metadata is newer than this replica's, because it is about to become the leader or
+ * they were just added. A dropped Hello would not be retried until the next tick. Owned by the queue's executor. Bound:
+ * one per peer.
  */
 final class PendingHellos {
     private final Map<Integer, ReplicaMessage.Hello> hellosByNode = new HashMap<>();
@@ -18,12 +19,12 @@ final class PendingHellos {
         hellosByNode.put(node, hello);
     }
 
-    /** The link to a node has ended. */
+    /** Discards a node's Hello when its link closes. */
     void remove(int node) {
         hellosByNode.remove(node);
     }
 
-    /** Passes on those that the placement explains. @param leader null unless this replica leads */
+    /** Delivers the Hellos that match the placement, and drops stale ones. {@code leader} is null on a mirror. */
     void deliverTo(@Nullable LeaderCore leader, ReplicaSet placement) {
         Map.copyOf(hellosByNode).forEach((node, hello) -> {
             if (hello.epoch() < placement.epoch()) {

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks leaders, on this node or others, to move their leadership. A question contains incarnation, epoch and the name
- * of the next leader. The answer is empty: it confirms the question, and the metadata shows later whether the
- * leadership has moved.
+ * Sends and handles requests for a local or remote leader to hand over its leadership. A request contains the
+ * incarnation, the epoch and the name of the next leader. The response is an empty acknowledgement; the outcome shows
+ * up later in the metadata.
  */
 final class PlannedMoveRequests {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -33,7 +33,7 @@ final class PlannedMoveRequests {
         this.requests = PeerRequests.register(transport, PeerServiceId.PLANNED_MOVES, executor, this::handleRequest);
     }
 
-    /** Asks the leader of the step's epoch, if this node knows it. Any thread; may be repeated. */
+    /** Sends the request to the leader of the step's epoch, if known. Idempotent. May be called from any thread. */
     void requestMove(ClusterCommand.Move.Step step) {
         QueuePlacement placement = store.cluster().placement(step.incarnation());
         NodeName leader = placement == null || placement.epoch() != step.epoch() ? null : placement.leader();

@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the metadata changes that the replicas of this node need. Steps of one kind that are added together become
- * one command. A step without an answer is proposed again while the applied metadata shows that it is still needed.
- * Each command contains its conditions, so a repeated one does no harm. Owned by one executor. Bound: one step per
- * replica and kind.
+ * Proposes the metadata changes that local replicas need. Steps of the same kind that are added together are batched
+ * into one command. A step that gets no response is retried as long as the applied metadata shows that it is still
+ * needed. Commands carry their preconditions, so retries are safe. Owned by one executor. Bound: one step per replica
+ * and kind.
  */
 final class ProposalBatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalBatcher.class);
-    /** The steps of one command. A log entry could hold many more. */
+    /** Maximum number of steps per command, well below what a log entry can hold. */
     private static final int MAX_STEPS = 2_000;
 
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -83,7 +83,7 @@ final class ProposalBatcher {
                 ClusterCommand.Expire::new,
                 ClusterCommand.Expire.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch());
-        // Not repeated here: the queue may be used again meanwhile, and otherwise its leader proposes it again.
+        // Not retried, because the queue may have been used since. If not, its leader proposes the expiry again.
         expiries = new Batch<>(
                 ClusterCommand.Expire::new, ClusterCommand.Expire.Step::incarnation, (placement, step) -> false);
     }
@@ -99,7 +99,7 @@ final class ProposalBatcher {
         return new ClusterCommand.Shrink(steps);
     }
 
-    /** The leader of that epoch is ready to serve. Any thread, like all methods here. */
+    /** Proposes to open an epoch whose leader is ready. All proposal methods may be called from any thread. */
     void open(long incarnation, long epoch) {
         opens.add(new ClusterCommand.Open.Step(incarnation, epoch));
     }
@@ -120,25 +120,25 @@ final class ProposalBatcher {
         moves.add(new ClusterCommand.Move.Step(incarnation, target, epoch, version));
     }
 
-    /** A fault has broken the replica on a node. The queue's leader proposes this, for itself or for a mirror. */
+    /** Proposes to rebuild a failed replica. The queue's leader calls this, for itself or for a mirror. */
     void rebuild(long incarnation, NodeName node, long epoch, long generation) {
         rebuilds.add(new ClusterCommand.Rebuild.Step(incarnation, node, epoch, generation));
     }
 
     /**
-     * An auto-delete queue has lost its last consumer. The step is void in a later epoch, because the consumers of a
-     * replaced leader leave it for the next one, perhaps before it knows that it was replaced.
+     * Proposes to delete an auto-delete queue that has lost its last consumer. The step has no effect in a later epoch,
+     * because consumers may leave a deposed leader for its successor before it detects the change.
      */
     void delete(long incarnation, long epoch) {
         deletes.add(new ClusterCommand.Expire.Step(incarnation, epoch));
     }
 
-    /** A queue was unused for the time of its x-expires. */
+    /** Proposes to delete a queue that has been unused for its x-expires period. */
     void expire(long incarnation, long epoch) {
         expiries.add(new ClusterCommand.Expire.Step(incarnation, epoch));
     }
 
-    /** Steps of one kind. */
+    /** Batches and retries the steps of one kind. */
     private final class Batch<S> {
         private final Function<List<S>, ClusterCommand> commandFactory;
         private final ToLongFunction<S> incarnationOf;
@@ -167,7 +167,7 @@ final class ProposalBatcher {
         private void schedule() {
             if (!isScheduled) {
                 isScheduled = true;
-                // One batch later: the same metadata change makes other replicas add their steps, too.
+                // Wait one more batch, because the same metadata change makes other replicas add steps too.
                 executor.atEndOfBatch(() -> executor.execute(this::propose));
             }
         }

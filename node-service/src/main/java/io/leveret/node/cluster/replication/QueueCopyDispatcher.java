@@ -32,14 +32,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes the calls of a replication link to the leaders of their queues, with one request for each node. Any thread. Bound:
- * about {@link #MAX_BYTES_PER_NODE} of messages for each node and request.
+ * Routes the requests of a replication link to the leaders of their queues, batched into one request per node.
+ * Thread-safe. Bound: about {@link #MAX_BYTES_PER_NODE} of messages per node and request.
  */
 public final class QueueCopyDispatcher {
     private static final long MAX_BYTES_PER_NODE = 2 << 20;
     private static final long TIMEOUT_SECONDS = 10;
 
-    /** A call for one leadership, so that a replaced leader cannot answer. */
+    /** A request that is tied to one epoch, so that a deposed leader cannot respond to it. */
     private record EpochRequest(long incarnation, long epoch, QueueCopyRequest request) {}
 
     private final NodeName self;
@@ -47,7 +47,7 @@ public final class QueueCopyDispatcher {
     private final PeerRequests peerRequests;
     private final Executor checksumExecutor;
 
-    /** @param checksumExecutor computes them, off the event loops */
+    /** @param checksumExecutor the executor that computes checksums, so that they do not block an event loop */
     public QueueCopyDispatcher(
             NodeName self,
             LocalReplicas replicas,
@@ -61,8 +61,8 @@ public final class QueueCopyDispatcher {
     }
 
     /**
-     * @param includeMessages whether pulls may bring messages
-     * @return an answer for each call; the stage does not fail
+     * @param includeMessages whether pull responses may contain messages
+     * @return one response per request; the stage never fails
      */
     public CompletableFuture<List<QueueCopyResponse>> dispatch(
             ClusterImage image,

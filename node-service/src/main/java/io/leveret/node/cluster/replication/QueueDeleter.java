@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the queue of one leadership when it has expired, or when {@link AutoDelete} says so. A queue expires only when every
- * live node has confirmed that its clients did not use it. Owned by the queue's executor.
+ * Deletes a locally led queue when it expires, or when {@link AutoDelete} requests it. A queue only expires once every
+ * live node has confirmed that its clients have not used it. Owned by the queue's executor.
  */
 final class QueueDeleter implements AutoDelete.Host {
     private static final Logger LOG = LoggerFactory.getLogger(QueueDeleter.class);
 
-    /** Longer than the store retries a proposal. */
+    /** Must exceed the time for which the metadata store retries a proposal. */
     private static final long PROPOSAL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final ReplicaComponents replica;
@@ -24,7 +24,7 @@ final class QueueDeleter implements AutoDelete.Host {
     private final long epoch;
     private boolean isCheckingExpiry;
     private boolean isDeleting;
-    /** Set while a proposed expiry may still be applied. */
+    /** Non-null while a proposed expiry may still be applied. */
     private @Nullable Cancellable expiryTimer;
 
     private boolean isClosed;
@@ -36,12 +36,12 @@ final class QueueDeleter implements AutoDelete.Host {
         this.epoch = epoch;
     }
 
-    /** Whether the deletion has been proposed. */
+    /** Returns whether a deletion has been proposed. */
     boolean isDeleting() {
         return isDeleting || expiryTimer != null;
     }
 
-    /** The leader has seen no use for the expiry time. */
+    /** Called when the leader has seen no use of the queue for its expiry period. */
     void onExpired() {
         if (isCheckingExpiry || isDeleting()) {
             return;
@@ -57,7 +57,7 @@ final class QueueDeleter implements AutoDelete.Host {
         });
     }
 
-    /** If the proposal fails, the queue returns to service, and must expire again before it is deleted. */
+    /** Proposes the expiry. If that fails, the queue returns to service and must expire again to be deleted. */
     private void proposeExpiry() {
         context.proposalBatcher.expire(replica.incarnation(), epoch);
         expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);

@@ -18,34 +18,38 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some messages of a queue, ready or unacked, in the order of their ids. Reading them changes nothing in the queue, and
- * the leader keeps nothing between two pages.
+ * A page of a queue's ready and unacked messages, in id order. Reading does not modify the queue, and the leader keeps
+ * no state between pages.
  *
- * @param next where the next page begins; null after the last
+ * @param next the cursor for the next page, or null after the last one
  */
 public record QueuePage(
         List<SavedMessage> messages, @Nullable Cursor next) {
     public static final String LEADER_CHANGED = "its leader changed while it was read";
 
     private static final int MAX_MESSAGES = 256;
-    /** A page ends before it has more, unless its only message is larger. */
+    /** Maximum page size. A single message may exceed it. */
     private static final int MAX_BYTES = 1 << 20;
 
     /**
-     * How far a reader has come.
+     * A reader's position in the queue.
      *
-     * @param epoch the leadership that all pages come from
-     * @param until the last event when the first page was read, so that publishers cannot keep the reader busy for ever
+     * @param epoch the epoch from which all pages must be read
+     * @param until the last event when the first page was read, so that the read terminates even if publishers keep
+     *     going
      */
     public record Cursor(long incarnation, long epoch, MessageId after, MessageId until) {
-        /** Before the first message of a queue. */
+        /** Returns a cursor at the start of the queue. */
         public static Cursor first(QueuePlacement placement) {
             return new Cursor(
                     placement.incarnation(), placement.epoch(), MessageId.ZERO, new MessageId(Long.MAX_VALUE, 0));
         }
     }
 
-    /** Any thread. Fails with {@link QueueUnavailableException} unless the replica has the leadership of the cursor. */
+    /**
+     * Reads the next page. Fails with {@link QueueUnavailableException} unless the replica leads the cursor's epoch.
+     * May be called from any thread.
+     */
     public static CompletionStage<QueuePage> read(@Nullable LocalReplica replica, Cursor cursor) {
         return replica == null
                 ? CompletableFuture.failedFuture(leaderChanged())
@@ -75,7 +79,7 @@ public record QueuePage(
         return pendingRead.thenApply(copies -> of(selected, copies, liveMessages(replica, start), boundedCursor));
     }
 
-    /** A message that the journal has moved during the read ends the page, so that the next page reads it again. */
+    /** Builds the page, ending it before any message that the journal moved, so the next page retries it. */
     private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, LiveMessages live, Cursor start) {
         Map<MessageId, Message> messagesById =
                 copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));

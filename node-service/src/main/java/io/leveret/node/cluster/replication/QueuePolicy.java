@@ -10,9 +10,9 @@ import io.leveret.node.cluster.replication.core.LeaderSettings;
 import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a queue that follow from its arguments and its policy. */
+/** A queue's effective settings, derived from its arguments and its policy. */
 record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLazy, QueueMode mode) {
-    /** The same in a vhost with this role. */
+    /** Returns a copy for a vhost with the given role. */
     QueuePolicy withRole(VhostReplicationState.Role role) {
         return new QueuePolicy(queue, replication, isLazy, modeOf(role));
     }
@@ -25,7 +25,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
         };
     }
 
-    /** @param dataNodeCount the number of nodes that hold queues, running or not */
+    /** @param dataNodeCount the number of data nodes, whether running or not */
     static QueuePolicy of(
             QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int dataNodeCount) {
         return new QueuePolicy(

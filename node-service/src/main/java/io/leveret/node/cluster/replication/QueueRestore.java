@@ -5,13 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a {@link RestorePage} to the leader of a queue on this node. Any thread. */
+/** Passes a {@link RestorePage} to the local leader of a queue. Thread-safe. */
 public final class QueueRestore {
     private QueueRestore() {}
 
     /**
-     * Completes when the messages are durable. Fails with {@link QueueUnavailableException} unless the replica leads this
-     * epoch until then; the page should then be sent again.
+     * Completes when the messages are durable. Fails with {@link QueueUnavailableException} if the replica does not
+     * lead this epoch throughout, in which case the page should be resent.
      */
     public static CompletionStage<RestorePage.Progress> put(
             @Nullable LocalReplica replica, long epoch, RestorePage page) {
@@ -19,7 +19,7 @@ public final class QueueRestore {
             return CompletableFuture.failedFuture(RestoreHandler.leaderChanged());
         }
         CompletableFuture<RestorePage.Progress> future = new CompletableFuture<>();
-        // A plain task, so that a fault in it takes the replica out of service as any other does.
+        // Use a plain task, so that an exception takes the replica out of service as usual.
         replica.executor().execute(() -> {
             Leadership leadership = replica.leadership(epoch);
             if (leadership == null) {

@@ -15,27 +15,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the newest messages of a queue: those that it holds, and its {@link RecentMessages}. No message changes by that. */
+/** Reads the newest messages of a queue without modifying them, including its {@link RecentMessages}. */
 public final class QueueTail {
-    /** A page asks every few seconds. Messages beyond this are not read from disk, and show only their size. */
+    /** Limits disk reads, since the UI polls every few seconds. Messages beyond the limit show only their size. */
     private static final int MAX_READ_BYTES = 4 << 20;
 
     private QueueTail() {}
 
-    /** What has become of a message. */
+    /** The current state of a message. */
     public enum State {
-        /** It waits for a consumer. */
+        /** Waiting for a consumer. */
         READY,
-        /** A consumer has it. */
+        /** Delivered to a consumer, but not acked yet. */
         UNACKED,
-        /** It has left the queue. */
+        /** No longer in the queue. */
         GONE
     }
 
-    /** A message of the tail. */
     public record Entry(Arrival message, State state) {}
 
-    /** Any thread. Fails with {@link QueueUnavailableException} unless the replica leads in this epoch. */
+    /**
+     * Fails with {@link QueueUnavailableException} unless the replica leads this epoch. May be called from any thread.
+     */
     public static CompletionStage<List<Entry>> read(@Nullable LocalReplica replica, long epoch) {
         return replica == null
                 ? CompletableFuture.failedFuture(notLeader())

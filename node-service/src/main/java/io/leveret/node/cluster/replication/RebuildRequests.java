@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the leader of a queue to let the broken mirror on this node begin again. The mirror's messages are dropped then,
- * so a leader that is broken itself must not agree: only one that is in service proposes the change. A question
- * contains incarnation, epoch and the generation of the mirror. The answer is empty, and the metadata shows the outcome.
+ * Sends and handles requests for a queue's leader to replace a failed mirror with an empty one. This discards the
+ * mirror's messages, so only a healthy leader proposes the change. A request contains the incarnation, the epoch and
+ * the mirror's generation. The response is empty; the outcome shows up in the metadata.
  */
 final class RebuildRequests {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -26,7 +26,7 @@ final class RebuildRequests {
         this.requests = PeerRequests.register(transport, PeerServiceId.BROKEN_MIRRORS, executor, this::handleRequest);
     }
 
-    /** Any thread; may be repeated. */
+    /** Idempotent. May be called from any thread. */
     void requestRebuild(NodeName leader, long incarnation, long epoch, long generation) {
         ByteBuffer request = ByteBuffer.allocate(24)
                 .putLong(incarnation)

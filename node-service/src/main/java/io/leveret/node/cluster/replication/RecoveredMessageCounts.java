@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts the messages that the journal had at this start, and those of them that leaders have asked for in a merge. Any
- * thread. Bound: the replicas that were read back.
+ * Counts the messages recovered from the journal at startup, and how many of them were later sent to a leader in a
+ * merge. Thread-safe. Bound: one entry per recovered replica.
  */
 public final class RecoveredMessageCounts {
     private final Map<Long, Long> recoveredCounts = new ConcurrentHashMap<>();
@@ -26,19 +26,19 @@ public final class RecoveredMessageCounts {
         mergedCounts.computeIfPresent(generation, (key, count) -> count + messageCount);
     }
 
-    /** The leader wants nothing more of the replica. */
+    /** Called when the leader has requested all the messages that it needs from the replica. */
     void onMergeComplete(long generation) {
         if (recoveredCounts.containsKey(generation)) {
             completedMerges.add(generation);
         }
     }
 
-    /** The messages of each replica, by its generation. */
+    /** Returns the number of recovered messages by replica generation. */
     public Map<Long, Long> recoveredCounts() {
         return Map.copyOf(recoveredCounts);
     }
 
-    /** The messages that a replica has given to its leader; empty while the leader may want more. */
+    /** Returns the number of messages that a replica has sent to its leader, or empty if the merge is unfinished. */
     public OptionalLong mergedCount(long generation) {
         return completedMerges.contains(generation) || !recoveredCounts.containsKey(generation)
                 ? OptionalLong.of(mergedCounts.getOrDefault(generation, 0L))

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches messages that the local disk can no longer read from other replicas. A question contains the incarnation of
- * the queue and the message id. The answer is the message as a backfilled record, or empty when that replica does not
- * have it.
+ * Fetches messages from other replicas when they can no longer be read from the local disk. A request contains the
+ * queue's incarnation and the message id. The response is the message encoded as a backfill record, or is empty if the
+ * replica does not have it.
  */
 final class ReplicaBodyFetcher {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -37,14 +37,14 @@ final class ReplicaBodyFetcher {
     }
 
     /**
-     * The result of a search.
+     * The result of a fetch.
      *
-     * @param copy the message, or null when no asked node sent it
-     * @param isDefinitive without a copy: whether every asked node has answered that it does not have the message
+     * @param copy the message, or null if no node returned it
+     * @param isDefinitive if there is no message: whether every queried node responded that it does not have it
      */
     record FetchResult(@Nullable MessageCopy copy, boolean isDefinitive) {}
 
-    /** Asks the nodes one after the other. @param callback called on any executor */
+    /** Queries the nodes one at a time. The callback may run on any executor. */
     void fetch(long incarnation, MessageId id, List<NodeName> nodes, Consumer<FetchResult> callback) {
         fetch(incarnation, id, nodes, true, callback);
     }
@@ -92,7 +92,7 @@ final class ReplicaBodyFetcher {
         MessageId id = new MessageId(request.getLong(), request.getLong());
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         if (replica == null) {
-            // The metadata that opens or removes the local replica is on its way: this is no certain answer.
+            // The metadata change that opens or removes the replica is still pending, so "not found" could be wrong.
             response.completeExceptionally(new IllegalStateException("no replica here now"));
             return response;
         }

@@ -12,12 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parts of one local replica that stay the same while it leads and while it mirrors. After a fault it gets another
- * state.
+ * The components of a local replica that its leader and mirror roles share. The state is replaced after a failure.
  *
- * @param incarnation names this life of the queue: a queue that is deleted and declared again gets another one
- * @param generation tells this replica from former ones of the same queue on this node
- * @param endOfBatchTask lets the replica finish the current batch: commit, answer and send
+ * @param incarnation the queue's id, which changes if the queue is deleted and redeclared
+ * @param generation distinguishes this replica from earlier replicas of the same queue on this node
+ * @param endOfBatchTask commits, responds and sends at the end of the current batch
  */
 record ReplicaComponents(
         QueueName name,
@@ -32,7 +31,7 @@ record ReplicaComponents(
         ReplicaPeers peers,
         EndOfBatchTask endOfBatchTask) {
 
-    /** The parts with another state, which was read back from the journal. */
+    /** Returns a copy with a state that was recovered from the journal. */
     ReplicaComponents withState(ReplicaState newState, ReplicaDisk newDisk) {
         return new ReplicaComponents(
                 name,
@@ -66,7 +65,7 @@ record ReplicaComponents(
         return result;
     }
 
-    /** Answers the origin of a channel, on this node or another. */
+    /** Sends a response to a channel's origin, which may be local or remote. */
     void sendToOrigin(OriginMessage.ToOrigin message) {
         context.originSink().sendToOrigin(incarnation, executor, message);
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** What all replicas of a node share. Any thread. */
+/** State and services shared by all replicas of a node. Thread-safe. */
 final class ReplicaContext {
     final MetadataStore store;
     final Journal journal;
@@ -39,11 +39,11 @@ final class ReplicaContext {
     final PeerBacklogTracker peerBacklog;
     final AdmissionScheduler admissionScheduler = new AdmissionScheduler(HeapBudget.REPLICATION_WINDOW.bytes());
     final SyncScheduler syncScheduler = new SyncScheduler();
-    /** Null if mirrors always get their deadline. */
+    /** Null if early eviction is disabled, so that only the mirror deadline applies. */
     final @Nullable MirrorEviction eviction;
 
     private final PeerTransport transport;
-    /** Changes with the metadata. */
+    /** Updated when the metadata changes. */
     private volatile NodeNumbers nodeNumbers;
 
     private volatile boolean isPaused;
@@ -97,17 +97,17 @@ final class ReplicaContext {
         nodeNumbers = newNumbers;
     }
 
-    /** The number of this node. */
+    /** Returns the number of this node. */
     int localNodeNumber() {
         return nodeNumbers.number(store.localNode());
     }
 
-    /** Whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
+    /** Returns whether the message may be sent with {@link io.leveret.node.cluster.peer.PeerOutbox#sendShared}. */
     boolean mayShareBody(Message message) {
         return message.isShared() && new FeatureFlags(store.cluster()).isEnabled(Feature.SHARED_BODIES);
     }
 
-    /** Whether this node has no Raft majority. */
+    /** Returns whether this node is paused because it has no Raft majority. */
     boolean isPaused() {
         return isPaused;
     }
@@ -148,7 +148,7 @@ final class ReplicaContext {
         usageSource = source;
     }
 
-    /** The open link to a node, or null. */
+    /** Returns the open link to a node, or null. */
     @Nullable
     PeerLink link(int node) {
         NodeName name = nodeNumbers.name(node);

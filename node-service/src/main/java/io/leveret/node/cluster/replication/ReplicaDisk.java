@@ -29,18 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The journal stream of one replica. It appends records, counts how many of them are on disk, reads messages back, and
- * answers when the journal wants to release storage. The number of the stream is the generation of the replica. So a
- * replica that is removed and one that is added for the same queue never write to one stream. Owned by the queue's
- * executor.
+ * The journal stream of one replica. Appends records, tracks how many of them are on disk, reads messages back, and
+ * handles the journal's reclaim requests. The stream id is the replica's generation, so a removed replica and its
+ * replacement never share a stream. Owned by the queue's executor.
  */
 final class ReplicaDisk implements BodyReader {
-    /** A record type beside those of {@link ReplicaRecordCodec}: the queue whose replica begins, by its incarnation. */
+    /** Record type that starts a stream and holds the queue's incarnation. Not part of {@link ReplicaRecordCodec}. */
     static final int BEGIN = 100;
-    /** A transient message whose body had to leave memory, written like a backfilled one. A restart ignores it. */
+    /** Record type for a paged-out transient message, encoded like a backfilled one. Ignored during recovery. */
     static final int PAGED = 101;
 
-    /** A record of {@link ReplicaRecordCodec} from a journal of format 1, which did not record what was committed. */
+    /** Record type for a {@link ReplicaRecordCodec} record from a format 1 journal, which did not log commits. */
     static final int CONVERTED = 102;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDisk.class);
@@ -56,9 +55,9 @@ final class ReplicaDisk implements BodyReader {
     private final long incarnation;
     private final boolean isDurable;
     private final Consumer<Request> onCorruptMessage;
-    /** The damaged messages of the last read that found any. */
+    /** The corrupt messages from the last read that found any. */
     private Set<Request> loggedCorruptReads = Set.of();
-    /** The positions of the records that are not on disk, as a ring. */
+    /** Ring buffer with the positions of the records that are not on disk yet. */
     private long[] pendingPositions = new long[INITIAL_CAPACITY];
 
     private long appendedCount;
@@ -66,13 +65,13 @@ final class ReplicaDisk implements BodyReader {
     private boolean isAwaitingFsync;
     private boolean isClosed;
     private final RecordWriter writer = new RecordWriter(0);
-    /** The record whose encoding is in the writer. */
+    /** The record that is currently encoded in the writer. */
     private @Nullable ReplicaRecord encodedRecord;
 
     /**
-     * @param stream the generation of the replica
-     * @param incarnation the queue whose replica it is
-     * @param onCorruptMessage called on the queue's executor for each message that cannot be read any more
+     * @param stream the replica's generation
+     * @param incarnation the queue's incarnation
+     * @param onCorruptMessage called on the queue's executor for each message that can no longer be read
      */
     ReplicaDisk(
             Journal journal,
@@ -92,7 +91,7 @@ final class ReplicaDisk implements BodyReader {
         this.isDurable = state.isDurable();
     }
 
-    /** Begins the stream of a new replica. */
+    /** Writes the first record of a new replica's stream. */
     void startStream() {
         if (isDurable) {
             journal.append(
@@ -104,7 +103,10 @@ final class ReplicaDisk implements BodyReader {
         }
     }
 
-    /** The encoded record without the header and body of its message. Not encoded again if it was appended last. Valid until the next record. */
+    /**
+     * Returns the encoded record without its message's header and body. Reuses the encoding of the last appended
+     * record. The buffer is only valid until the next record is encoded.
+     */
     ByteBuffer encodedHead(ReplicaRecord record) {
         if (encodedRecord != record) {
             encode(record);
@@ -112,7 +114,7 @@ final class ReplicaDisk implements BodyReader {
         return writer.view();
     }
 
-    /** Otherwise each idle queue would keep the body of its last message in memory. */
+    /** Drops the cached record, so that an idle queue does not retain the body of its last message. */
     void endOfBatch() {
         encodedRecord = null;
     }
@@ -124,8 +126,8 @@ final class ReplicaDisk implements BodyReader {
     }
 
     /**
-     * The state has failed and is read back from the journal. A timer of the former leadership may still run, and must
-     * not write between the records of the next one.
+     * Stops all writes before a failed replica is recovered from the journal. A timer of the old leadership may still
+     * fire, and must not interleave its records with those of the next one.
      */
     void close() {
         isClosed = true;
@@ -139,7 +141,7 @@ final class ReplicaDisk implements BodyReader {
         append(record, true);
     }
 
-    /** @param isUrgent whether a client may wait for the fsync */
+    /** @param isUrgent whether a client may be waiting for the fsync */
     void append(ReplicaRecord record, boolean isUrgent) {
         if (isClosed) {
             return;
@@ -175,7 +177,7 @@ final class ReplicaDisk implements BodyReader {
                 : journal.append(stream, type, metadataBytes, writer.view(), message.header(), message.body());
     }
 
-    /** The id of the message that the record contains, or null. */
+    /** Returns the id of the message in the record, or null if it has none. */
     private static @Nullable MessageId messageId(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued) {
             return ReplicaRecordCodec.messageOf(record) == null ? null : queued.id();
@@ -195,11 +197,7 @@ final class ReplicaDisk implements BodyReader {
         pendingPositions = larger;
     }
 
-    /**
-     * Everything below the position is on disk.
-     *
-     * @return whether records still wait
-     */
+    /** Called when everything below the position is on disk. Returns whether records are still pending. */
     boolean onDurable(long position) {
         long previousCount = durableCount;
         while (durableCount < appendedCount
@@ -213,7 +211,7 @@ final class ReplicaDisk implements BodyReader {
         return isAwaitingFsync;
     }
 
-    /** Whether records wait for an fsync, and the journal has little else to write before them. */
+    /** Returns whether records are waiting for an fsync, and the journal has little to write ahead of them. */
     boolean isFsyncImminent() {
         return isAwaitingFsync
                 && pendingPositions[(int) ((appendedCount - 1) & (pendingPositions.length - 1))]
@@ -229,7 +227,7 @@ final class ReplicaDisk implements BodyReader {
         return Journal.isInSegment(position) || position < journal.durablePosition();
     }
 
-    /** Whether the journal has more to write than the disk keeps up with. */
+    /** Returns whether the disk is failing to keep up with the journal's writes. */
     boolean isCongested() {
         return journal.isCongested();
     }
@@ -240,7 +238,7 @@ final class ReplicaDisk implements BodyReader {
         }
     }
 
-    /** Writes a transient message to the journal, so that its body can leave memory. @return its position */
+    /** Writes a transient message to the journal so that its body can be evicted. Returns its position. */
     long pageOut(LiveMessage entry, Message message) {
         int metadataBytes = encode(new ReplicaRecord.Backfilled(MirrorCore.copyOf(entry, message)));
         encodedRecord = null;
@@ -264,7 +262,7 @@ final class ReplicaDisk implements BodyReader {
             @Override
             public void onRecord(int index, int type, ByteBuffer payload) {
                 ReplicaRecord record = ReplicaRecordCodec.decode(payload);
-                // The position may belong to another message by now.
+                // The position may have been reused for another message.
                 if (requests.get(index).id().equals(messageId(record))) {
                     results[index] = ReplicaRecordCodec.messageOf(record);
                 }
@@ -287,8 +285,8 @@ final class ReplicaDisk implements BodyReader {
     }
 
     /**
-     * Reads messages for another replica, from memory or from the journal. The answer lacks the messages
-     * that could not be read. It never comes within the call.
+     * Reads messages for another replica, from memory or from the journal. Unreadable messages are omitted from the
+     * result. The callback is always invoked asynchronously.
      */
     void readCopies(List<LiveMessage> entries, Consumer<List<MessageCopy>> callback) {
         List<MessageCopy> copies = new ArrayList<>();
@@ -320,7 +318,7 @@ final class ReplicaDisk implements BodyReader {
         });
     }
 
-    /** Logs each damaged message once, although it is read again and again while somebody waits for it. */
+    /** Logs each corrupt message only once, although it is read repeatedly while a consumer waits for it. */
     private void logCorruptReads(Map<Request, String> corruptReads) {
         corruptReads.forEach((request, reason) -> {
             if (!loggedCorruptReads.contains(request)) {
@@ -332,9 +330,9 @@ final class ReplicaDisk implements BodyReader {
         }
     }
 
-    // ---- release of storage
+    // ---- reclaiming storage
 
-    /** Answers at once, also for a long queue: the journal finds and writes the rest on a thread of its own. */
+    /** Handles a reclaim request. Fast even for a long queue, as the journal's thread does most of the work. */
     void reclaim(ReclaimRequest reclaimRequest) {
         // Uncommitted events may be undone, so the messages that they removed must stay readable.
         long[] removedPositions = state.tail().stream()
@@ -353,8 +351,8 @@ final class ReplicaDisk implements BodyReader {
                     return retainedPositions;
                 },
                 sink -> {
-                    // Without a checkpoint, the stream has only paged messages. After a restart there is no replica in
-                    // it.
+                    // A non-durable queue needs no checkpoint: its stream has only paged messages, which recovery
+                    // ignores.
                     if (isDurable) {
                         sink.accept(ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
                         checkpoint.write(sink);
@@ -376,11 +374,11 @@ final class ReplicaDisk implements BodyReader {
             }
         }
         unusedPositions.forEach(position -> journal.discard(stream, position));
-        // The journal answers reads of the old positions before it reuses them.
+        // The journal completes pending reads of the old positions before it reuses them.
         onDone.run();
     }
 
-    /** The replica is closed for good. */
+    /** Deletes the stream when the replica is permanently closed. */
     void drop() {
         if (isDurable) {
             journal.drop(stream);

@@ -13,13 +13,13 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links that one replica uses for its sessions, at most one for each other replica, and the sending over them.
- * Links begin and end on executors of their own, so this replica may hear of a new link before it hears that the former
- * one ended. The session on the older link ends before one on the newer link begins. Owned by the queue's executor.
+ * Tracks the link that a replica uses for each of its peers, and sends messages over it. Links open and close on their
+ * own executors, so the replica may be notified of a new link before the old one is reported as closed. This class
+ * ensures that the old link's session ends before the new link's session starts. Owned by the queue's executor.
  */
 final class ReplicaLinks {
     private final SerialExecutor executor;
-    /** Each frame begins with the incarnation of the queue. */
+    /** Prefix of every frame, containing the queue's incarnation. */
     private final ByteBuffer framePrefix;
 
     private final Map<Integer, PeerLink> links = new HashMap<>();
@@ -29,22 +29,22 @@ final class ReplicaLinks {
         this.framePrefix = ByteBuffer.allocate(8).putLong(incarnation).flip();
     }
 
-    /** Whether a session with the node uses a link. */
+    /** Returns whether a link is bound for sessions with the node. */
     boolean isBound(int node) {
         return links.containsKey(node);
     }
 
-    /** Takes a link whose sessions are about to begin. */
+    /** Binds a link before sessions are started on it. */
     void bind(PeerLink link, int node) {
         links.put(node, link);
     }
 
     /**
-     * A link has come up, or has brought a message.
+     * Called when a link opens or delivers a message. Binds the link if it is newer than the current one.
      *
-     * @param onDisconnected told of the node when the session on its older link ends
-     * @param onConnected told of the node when a session on the new link may begin
-     * @return false when a newer link is in use already: what the older one brings is out of date
+     * @param onDisconnected called with the node when the session on its old link ends
+     * @param onConnected called with the node when a session may start on the new link
+     * @return false if a newer link is already bound, which makes this link's messages stale
      */
     boolean bindIfNewer(PeerLink link, int node, IntConsumer onDisconnected, IntConsumer onConnected) {
         PeerLink current = links.get(node);
@@ -62,18 +62,18 @@ final class ReplicaLinks {
         return true;
     }
 
-    /** The link ended. @return whether sessions used it */
+    /** Unbinds a closed link. Returns whether it was bound. */
     boolean unbind(PeerLink link, int node) {
         return links.remove(node, link);
     }
 
-    /** The link that sessions with the node use, or null. */
+    /** Returns the link that is bound for the node, or null. */
     @Nullable
     PeerLink link(int node) {
         return links.get(node);
     }
 
-    /** Sends a message to the replica on that node. Without a link the message is dropped. */
+    /** Sends a message to the replica on the given node, or drops it if there is no link. */
     void send(int node, ReplicaMessage message) {
         TrafficClass trafficClass =
                 message instanceof ReplicaMessage.Backfill ? TrafficClass.BACKFILL : TrafficClass.LIVE;
@@ -87,9 +87,9 @@ final class ReplicaLinks {
     }
 
     /**
-     * Sends one message in encoded parts. Without a link it is dropped.
+     * Sends a message that is already encoded, or drops it if there is no link.
      *
-     * @param sharedBody the end of the message, if other queues send the same array
+     * @param sharedBody the last part of the message if other queues send the same array, otherwise null
      */
     void send(int node, TrafficClass trafficClass, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);

@@ -10,27 +10,23 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The replicas of one event loop. They share one call to the journal for each batch, one task for each fsync, however
- * many queues wait for it, and one timer. Owned by the loop, except {@link #onDurable}.
+ * Batches work for the replicas of one event loop. They share one journal commit per batch, one task per fsync, and one
+ * timer. Owned by the loop, except for {@link #onDurable}.
  */
 final class ReplicaLoop {
-    /** A replica, which hears of the journal's progress and of the time. */
+    /** Implemented by replicas to receive fsync notifications and ticks. */
     interface Listener {
-        /**
-         * The journal has everything below this position on disk.
-         *
-         * @return whether it still waits for more
-         */
+        /** Called when everything below the position is on disk. Returns whether the replica is still waiting. */
         boolean onDurable(long position);
 
-        /** @return false if it needs no further tick soon, unless it calls {@link #wake} */
+        /** Returns false if the replica is idle, and needs no regular ticks until it calls {@link #wake}. */
         boolean tick(long nowNanos);
     }
 
     /** See {@link #shortDelay}. */
     private static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
-    /** Idle replicas get only one of so many ticks, for housekeeping. Ten thousand would otherwise take a tenth of a core. */
+    /** Idle replicas get only every nth tick, for housekeeping. Otherwise 10,000 of them would use 10% of a core. */
     static final int TICKS_PER_IDLE_TICK = 60;
 
     private final SerialExecutor executor;
@@ -48,12 +44,12 @@ final class ReplicaLoop {
     private long tickCount;
     private boolean isCommitScheduled;
     private boolean hasUncommittedRecords;
-    /** The durable position of which the replicas were told last. */
+    /** The durable position that was last reported to the replicas. */
     private long notifiedPosition;
 
     private volatile boolean hasWaiters;
 
-    /** @param lagCheckInterval the interval at which leaders compare their mirrors */
+    /** @param lagCheckInterval the interval at which leaders check their mirrors for lag */
     ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheckInterval) {
         this.lagCheckTimer = new CoalescingTimer(executor, lagCheckInterval);
         this.executor = executor;
@@ -70,7 +66,7 @@ final class ReplicaLoop {
         return executor;
     }
 
-    /** A record was appended: tells the journal to write when the batch ends. */
+    /** Schedules a journal commit for the end of the batch. Called after a record is appended. */
     void scheduleCommit() {
         if (!isCommitScheduled) {
             isCommitScheduled = true;
@@ -78,13 +74,16 @@ final class ReplicaLoop {
         }
     }
 
-    /** A record was appended for which nobody waits. It shares the fsync of the next one, if that comes soon. */
+    /** Schedules a delayed commit for a record that no client waits for, so that it can share the next fsync. */
     void scheduleDelayedCommit() {
         hasUncommittedRecords = true;
         delayedCommit.schedule();
     }
 
-    /** For work that no client waits for. Under load the next publish takes it along, which saves frames and fsyncs. */
+    /**
+     * Returns the timer for work that no client waits for. Under load, such work piggybacks on the next publish, which
+     * saves frames and fsyncs.
+     */
     CoalescingTimer shortDelay() {
         return shortDelay;
     }
@@ -97,19 +96,19 @@ final class ReplicaLoop {
         hasUncommittedRecords = false;
         isCommitScheduled = false;
         journal.commit();
-        // The journal may have written the record before the replica was added to the list, and then told nobody.
+        // The fsync may have completed before the replica was added to the list, in which case it was not notified.
         if (hasWaiters && journal.durablePosition() > notifiedPosition) {
             onDurable();
         }
     }
 
-    /** Adds a replica that waits for the disk. It must not be on the list already. */
+    /** Registers a replica that is waiting for an fsync. It must not be registered already. */
     void addWaiter(Listener listener) {
         waiters.add(listener);
         hasWaiters = true;
     }
 
-    /** The journal has fsynced. Called on its writing thread. */
+    /** Called on the journal's writer thread after an fsync. */
     void onDurable() {
         if (hasWaiters && isNotifyScheduled.compareAndSet(false, true)) {
             executor.execute(notifyTask);
@@ -117,7 +116,7 @@ final class ReplicaLoop {
     }
 
     private void notifyWaiters() {
-        // Before the position is read, so that a later fsync starts another task.
+        // Clear the flag before reading the position, so that a later fsync schedules another task.
         isNotifyScheduled.set(false);
         long position = journal.durablePosition();
         notifiedPosition = position;
@@ -131,7 +130,7 @@ final class ReplicaLoop {
         }
         toNotify.clear();
         hasWaiters = !waiters.isEmpty();
-        // An fsync that ended after the position was read and before the flag was set started no task.
+        // An fsync that completed between reading the position and setting the flag did not schedule a task.
         if (hasWaiters && journal.durablePosition() > position) {
             onDurable();
         }
@@ -152,7 +151,7 @@ final class ReplicaLoop {
         waiters.remove(listener);
     }
 
-    /** @param includeIdle whether idle replicas need this tick, too: they must free memory */
+    /** @param includeIdle whether to tick idle replicas too, because they must free memory */
     void tick(long nowNanos, boolean includeIdle) {
         for (Listener listener :
                 List.copyOf(++tickCount % TICKS_PER_IDLE_TICK == 0 || includeIdle ? listeners : activeListeners)) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The other replicas of one queue, as the newest applied metadata shows them. Owned by the queue's executor. */
+/** The other replicas of one queue, according to the latest applied metadata. Owned by the queue's executor. */
 final class ReplicaPeers {
     private final ReplicaContext context;
     private @Nullable ReplicaSet placement;
@@ -16,7 +16,7 @@ final class ReplicaPeers {
         this.context = context;
     }
 
-    /** @return false for metadata that is older than what is known */
+    /** Updates the placement. Returns false if the given one is older than the current one. */
     boolean update(ReplicaSet newPlacement) {
         if (placement != null && placement.version() > newPlacement.version()) {
             return false;
@@ -25,35 +25,34 @@ final class ReplicaPeers {
         return true;
     }
 
-    /** The placement, or null before the first one is known. */
+    /** Returns the placement, or null before the first update. */
     @Nullable
     ReplicaSet placement() {
         return placement;
     }
 
-    /** The epoch of the placement, or 0 before the first one is known. */
+    /** Returns the placement's epoch, or 0 before the first update. */
     long epoch() {
         return placement == null ? 0 : placement.epoch();
     }
 
-    /** Whether this node leads the queue, as the metadata says. */
+    /** Returns whether this node leads the queue according to the metadata. */
     boolean isLocalLeader() {
         return placement != null && placement.leader() == context.localNodeNumber();
     }
 
-    /** Whether the replica on this node is in the in-sync set. */
     boolean isLocalReplicaInSync() {
         return placement != null
                 && placement.replicas().stream()
                         .anyMatch(replica -> replica.node() == context.localNodeNumber() && replica.isInSync());
     }
 
-    /** The nodes that are up and have a replica. */
+    /** Returns the other nodes that are up and have a replica. */
     List<NodeName> liveNodes() {
         return liveNodes(replica -> true);
     }
 
-    /** The nodes that are up and whose replica is in the in-sync set. */
+    /** Returns the other nodes that are up and have an in-sync replica. */
     List<NodeName> inSyncNodes() {
         return liveNodes(ReplicaSet.Replica::isInSync);
     }
@@ -75,7 +74,6 @@ final class ReplicaPeers {
         return nodes;
     }
 
-    /** Whether every node that has a replica is up. */
     boolean isEveryReplicaLive() {
         return placement != null && placement.replicas().stream().allMatch(ReplicaSet.Replica::isLive);
     }

@@ -16,26 +16,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time of one replica between a fault and its return to service, which needs no restart of the node:
+ * Returns a failed replica to service without restarting the node:
  *
  * <pre>
- * fault ──► its state in memory is forgotten, and read back from the journal
- *   a leader ──Rebuild──► a member of the in-sync set leads: the replica becomes its mirror
- *                    └──► there is none: this node leads the next epoch, after a pause. After some faults it gives up
- *   a mirror ──Rebuild, proposed by its leader──► an empty replica takes its place, after a pause
+ * failure ──► the in-memory state is discarded, and recovered from the journal
+ *   leader ──Rebuild──► an in-sync replica takes over, and this replica becomes its mirror
+ *                  └──► there is none: this node leads the next epoch after a backoff, or eventually gives up
+ *   mirror ──Rebuild, proposed by its leader──► an empty replica replaces it after a backoff
  * </pre>
  *
- * A replica that was read back lacks what was only in memory. In the epoch of the fault other nodes still count on
- * that: a join may be under way for what the mirror has answered, and the ids of events that a leader has lost must not
- * be given again. So it returns to service in a later epoch only, and no longer as a member of the in-sync set. A
- * mirror cannot have a later epoch while its leader goes on, and is replaced by a new generation, of which nobody has
- * heard. Owned by the queue's executor.
+ * A recovered replica has lost whatever was only in memory, but other nodes still rely on that for the rest of the
+ * epoch: a join may be pending on the basis of a mirror's acks, and the ids of a leader's lost events must not be
+ * reused. The replica therefore only returns to service in a later epoch, and loses its in-sync status. A mirror gets
+ * no new epoch while its leader keeps running, so it is replaced by a new generation instead. Owned by the queue's
+ * executor.
  */
 final class ReplicaRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRebuild.class);
     private static final long REQUEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RECOVERY_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A queue without another copy returns to service so often. Then only a restart of the node tries again. */
+    /** How often a queue without another replica is returned to service. After that, the node must be restarted. */
     private static final int MAX_RECOVERIES = 5;
 
     private final QueueName name;
@@ -43,16 +43,15 @@ final class ReplicaRebuild {
     private final long generation;
     private final ReplicaContext context;
     private final ReplicaPeers peers;
-    /** Questions of the journal that wait for the state. */
+    /** Reclaim requests from the journal that are deferred until the state is recovered. */
     private final List<ReclaimRequest> deferredReclaims = new ArrayList<>();
 
-    /** Of this replica, or of its predecessor that broke as a mirror. Null while the replica is in service. */
+    /** The last failure of this replica, or of the failed mirror that it replaces. Null while in service. */
     private volatile FailureHistory.@Nullable ReplicaFailure currentFailure;
-    /** Whether this replica is the broken one. */
+    /** Whether this replica itself has failed, rather than its predecessor. */
     private boolean hasFailed;
 
     private boolean isRecovering;
-    /** The epoch of the fault. */
     private long failureEpoch;
 
     private long lastRequestNanos;
@@ -67,17 +66,17 @@ final class ReplicaRebuild {
         this.currentFailure = context.failureHistory.failureInBackoff(incarnation, context.clock.nanoTime());
     }
 
-    /** Whether the replica is out of service. */
+    /** Returns whether the replica is out of service. */
     boolean isInProgress() {
         return currentFailure != null;
     }
 
-    /** Whether this replica has failed and was not in service since. */
+    /** Returns whether this replica has failed and has not returned to service yet. */
     boolean hasFailed() {
         return hasFailed;
     }
 
-    /** The replica has failed. Its state must be read back next. */
+    /** Called when the replica fails. The caller must then recover its state from the journal. */
     void start(Throwable cause) {
         long now = context.clock.nanoTime();
         NodeName node = context.store.localNode();
@@ -96,7 +95,7 @@ final class ReplicaRebuild {
         requestReplacement();
     }
 
-    /** The metadata has changed, or this was not answered for a while: another replica shall do what this one did. */
+    /** Requests that another replica take over this one's role. Repeated on metadata changes and on a timer. */
     void requestReplacement() {
         FailureHistory.ReplicaFailure lastFailure = currentFailure;
         ReplicaSet placement = peers.placement();
@@ -112,7 +111,7 @@ final class ReplicaRebuild {
             return;
         }
         if (peers.isLocalReplicaInSync()) {
-            // No confirm shall wait for this replica, even if its leader does not answer.
+            // Confirms must not wait for this replica, even if its leader does not respond.
             context.proposalBatcher.shrink(incarnation, context.store.localNode(), placement.epoch());
         }
         NodeName leader = context.nodeNumbers().name(placement.leader());
@@ -121,7 +120,7 @@ final class ReplicaRebuild {
         }
     }
 
-    /** Whether the placement was made in the knowledge that this replica has only what its disk holds. */
+    /** Returns whether the placement takes into account that this replica has lost its in-memory state. */
     private boolean reflectsFailure(ReplicaSet placement) {
         return placement.epoch() > failureEpoch
                 && (peers.isLocalLeader()
@@ -135,7 +134,7 @@ final class ReplicaRebuild {
         }
     }
 
-    /** Whether the replica may return to service now. */
+    /** Returns whether the replica may return to service now. */
     boolean canReturnToService(long nowNanos) {
         FailureHistory.ReplicaFailure lastFailure = currentFailure;
         ReplicaSet placement = peers.placement();
@@ -157,19 +156,19 @@ final class ReplicaRebuild {
         unavailableReason = null;
     }
 
-    // ---- the state
+    // ---- state recovery
 
-    /** Whether the state in memory is the one that broke. */
+    /** Returns whether the recovery is still running, so that the in-memory state cannot be trusted. */
     boolean isRecovering() {
         return isRecovering;
     }
 
-    /** The journal wants to know what is live: the state that broke cannot tell. */
+    /** Defers a reclaim request, because the failed state cannot be trusted to report the live records. */
     void deferReclaim(ReclaimRequest reclaimRequest) {
         deferredReclaims.add(reclaimRequest);
     }
 
-    /** Takes the questions that have waited for the state. */
+    /** Removes and returns the deferred reclaim requests. */
     List<ReclaimRequest> drainDeferredReclaims() {
         List<ReclaimRequest> drained = List.copyOf(deferredReclaims);
         deferredReclaims.clear();
@@ -177,10 +176,10 @@ final class ReplicaRebuild {
     }
 
     /**
-     * Reads the state back from the journal. The task that failed may have left the one in memory half changed. Of a
-     * queue that is not durable nothing is left.
+     * Recovers the state from the journal, because the failed task may have left the in-memory state inconsistent. A
+     * non-durable queue comes back empty.
      *
-     * @param callback takes the state, on the executor
+     * @param callback receives the state on the executor
      */
     void recoverState(SerialExecutor executor, boolean isDurable, Consumer<ReplicaState> callback) {
         JournalRecovery recovery = new JournalRecovery();
@@ -197,20 +196,23 @@ final class ReplicaRebuild {
                 }));
     }
 
-    /** The replica has its state again. */
+    /** Called when the recovered state has been installed. */
     void onStateRecovered() {
         isRecovering = false;
     }
 
     // ---- for clients and operators
 
-    /** Why nobody can use the queue: this node leads it, and no other member could. Null otherwise. Any thread. */
+    /**
+     * Returns the reason why the queue is unavailable, if this node leads it and no in-sync replica can take over.
+     * Otherwise returns null. May be called from any thread.
+     */
     @Nullable
     String unavailableReason() {
         return unavailableReason;
     }
 
-    /** Answers an origin at once, because no leader will come soon. */
+    /** Rejects an origin's request immediately, because no leader will be available soon. */
     void refuse(OriginMessage.ToLeader message, ReplicaComponents replica) {
         if (message instanceof OriginMessage.Publish publish) {
             replica.sendToOrigin(
@@ -224,7 +226,7 @@ final class ReplicaRebuild {
         }
     }
 
-    /** Why the replica is out of service, or null. Any thread. */
+    /** Returns the reason why the replica is out of service, or null. May be called from any thread. */
     @Nullable
     String failureReason() {
         FailureHistory.ReplicaFailure lastFailure = currentFailure;

@@ -5,9 +5,9 @@ import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Passes the journal's questions about the storage of a stream to the replica that owns the stream.
+ * Routes the journal's reclaim requests to the replica that owns the stream.
  *
- * @param executor the one that opens and closes replicas; a question that runs on it also finds a replica that was
+ * @param executor the executor that opens and closes replicas, so that a lookup on it cannot miss a replica that is
  *     being opened
  */
 record ReplicaReclaimHandler(ReplicaRegistry replicas, SerialExecutor executor) implements ReclaimHandler {

@@ -4,18 +4,18 @@ import java.util.Collection;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The open replicas of this node. Any thread; only the executor that opens and closes replicas changes it. */
+/** The open replicas of this node. Thread-safe, but only modified by the executor that opens and closes replicas. */
 final class ReplicaRegistry {
     private final ConcurrentHashMap<Long, LocalReplica> byIncarnation = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, LocalReplica> byStream = new ConcurrentHashMap<>();
 
-    /** The replica of the queue with this incarnation. */
+    /** Returns the replica of the queue with this incarnation, or null. */
     @Nullable
     LocalReplica find(long incarnation) {
         return byIncarnation.get(incarnation);
     }
 
-    /** The replica that writes this stream of the journal. */
+    /** Returns the replica that writes this journal stream, or null. */
     @Nullable
     LocalReplica findByStream(long stream) {
         return byStream.get(stream);

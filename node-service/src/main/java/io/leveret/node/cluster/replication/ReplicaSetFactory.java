@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Converts the placements of one image for the cores: with node numbers instead of names, and the boots of all nodes.
- */
+/** Converts the placements of one image to {@link ReplicaSet}s, which use node numbers and include all boots. */
 final class ReplicaSetFactory {
     private final ClusterImage image;
     private final Map<Integer, Long> boots;

@@ -4,11 +4,11 @@ import io.leveret.node.broker.queue.QueueStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of one replica on this node, read by its owner at one moment.
+ * A snapshot of one local replica's statistics, taken on its executor.
  *
- * @param messageCount how many messages it has
- * @param statistics null unless it leads
- * @param status null unless it leads
+ * @param messageCount the number of messages in the replica
+ * @param statistics null unless the replica is the leader
+ * @param status null unless the replica is the leader
  */
 public record ReplicaStatistics(
         long incarnation,

@@ -13,12 +13,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the messages between replicas on different nodes from the link's executor to the replica's, in order, and
- * gives the link its credit back when they are handled. A frame contains the queue's incarnation (i64) and a
- * {@link ReplicaMessage}.
+ * Dispatches replication messages from a link's executor to the replica's executor, in order, and returns the link's
+ * credit once they are handled. A frame contains the queue's incarnation (i64) and a {@link ReplicaMessage}.
  */
 final class ReplicationService implements PeerService, PeerListener {
-    /** Handled frames whose credit is not given back yet. Bound: the windows of all links. */
+    /** Credit that is withheld for frames that were already handled. Bound: the windows of all links. */
     private final ConcurrentLinkedQueue<WithheldCredit> withheldCredits = new ConcurrentLinkedQueue<>();
 
     private final ReplicaRegistry replicas;
@@ -57,7 +56,7 @@ final class ReplicationService implements PeerService, PeerListener {
         LocalReplica replica =
                 node == NodeNumbers.UNKNOWN ? null : findReceiver(incarnation, link, node, in, sharedBody);
         if (replica == null) {
-            // The metadata that opens the replica is on its way. The other side repeats the message.
+            // The metadata change that opens the replica has not been applied yet. The sender will retry.
             link.release(trafficClass, bytes);
             return;
         }
@@ -68,7 +67,7 @@ final class ReplicationService implements PeerService, PeerListener {
             returnCredit(link, trafficClass, bytes);
         } else {
             linkExecutor.handOver(replica.executor(), () -> {
-                // Whatever becomes of the message, the link gets its credit back.
+                // The credit is returned even if handling the message fails.
                 replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
                 returnCredit(link, trafficClass, bytes);
             });
@@ -91,14 +90,11 @@ final class ReplicationService implements PeerService, PeerListener {
                 new RecordReader(in.array(), in.arrayOffset() + in.position(), in.remaining()).withTrailer(sharedBody));
     }
 
-    /**
-     * Gives the credit of a frame back, but keeps it while the journal is congested: then leaders send less to the
-     * mirrors here.
-     */
+    /** Returns a frame's credit. It is withheld while the journal is congested, which throttles the leaders. */
     private void returnCredit(PeerLink link, TrafficClass trafficClass, int bytes) {
         if (context.journal.isCongested()) {
             withheldCredits.add(new WithheldCredit(link, trafficClass, bytes));
-            // The journal may have been relieved before the frame was added.
+            // The congestion may have cleared before the credit was queued.
             if (!context.journal.isCongested()) {
                 returnWithheldCredits();
             }

@@ -4,15 +4,16 @@ import io.leveret.node.runtime.HeapBudget;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The replication settings of a node. Policies add those of a queue.
+ * The node-wide replication settings. Per-queue settings come from policies.
  *
- * @param mirrorDeadlineNanos how long a member of the in-sync set may take to answer an event
- * @param mirrorLagNanos how far a silent mirror may fall behind the other replicas; 0: up to its deadline
- * @param maxBodyBytes how much memory the bodies of all queues may take
- * @param tickNanos the interval at which replicas check their time-outs
- * @param failureBackoffNanos how long a replica stays out of service after a fault; each further fault doubles it
- * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover, a promotion or a pause
- * @param publishDeadlineNanos after this time an origin nacks a publish
+ * @param mirrorDeadlineNanos how long an in-sync replica may take to acknowledge an event
+ * @param mirrorLagNanos how far an unresponsive mirror may lag behind the other replicas; 0 disables early eviction
+ * @param maxBodyBytes the memory limit for the message bodies of all queues
+ * @param tickNanos the interval at which replicas check their timeouts
+ * @param failureBackoffNanos how long a replica stays out of service after a failure; doubles with each further failure
+ * @param autoDeleteGraceNanos how long an auto-delete queue waits for its consumers after a switchover, a promotion or
+ *     a pause
+ * @param publishDeadlineNanos the time after which an origin nacks a publish
  */
 public record ReplicationSettings(
         long mirrorDeadlineNanos,
@@ -22,7 +23,7 @@ public record ReplicationSettings(
         long failureBackoffNanos,
         long autoDeleteGraceNanos,
         long publishDeadlineNanos) {
-    /** The defaults, for the heap of this process. */
+    /** Returns the default settings for the heap size of this process. */
     public static ReplicationSettings defaults() {
         return new ReplicationSettings(
                 TimeUnit.SECONDS.toNanos(5),

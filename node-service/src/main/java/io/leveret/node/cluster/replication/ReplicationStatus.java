@@ -5,14 +5,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The state of a queue's replicas, as its leader sees it.
+ * The leader's view of a queue's replication state.
  *
- * @param messageCount how many messages the leader has
- * @param leaderMissingCount how many messages it is known to lack while a replica is abandoned; 0 if none, or unknown
- * @param uncommittedEvents how many events some needed replica has not received yet
- * @param timeSinceCommit the time since the last commit, or since the leadership began
- * @param stallTime for how long events have waited without any commit
- * @param mirrors the mirrors with a session
+ * @param messageCount the number of messages on the leader
+ * @param leaderMissingCount the number of messages that the leader is known to lack while a replica is abandoned; 0 if
+ *     none or unknown
+ * @param uncommittedEvents the number of events that some needed replica has not received yet
+ * @param timeSinceCommit the time since the last commit, or since the leadership started
+ * @param stallTime how long events have been waiting without any commit
+ * @param mirrors the mirrors that have a session
  */
 public record ReplicationStatus(
         NodeName leader,
@@ -26,12 +27,12 @@ public record ReplicationStatus(
     /**
      * The state of one mirror.
      *
-     * @param missingCount how many messages it lacks
-     * @param isSynchronising whether the leader is sending them
-     * @param remainingBytes the size of their bodies, estimated by the average of the queue
-     * @param bytesPerSecond the speed of sending since the status was asked for last
-     * @param unackedEvents events that it was sent and has not acknowledged
-     * @param unackedBytes their size
+     * @param missingCount the number of messages that the mirror lacks
+     * @param isSynchronising whether the leader is sending the missing messages
+     * @param remainingBytes the size of their bodies, estimated from the queue's average
+     * @param bytesPerSecond the transfer rate since the previous status request
+     * @param unackedEvents the number of events sent to the mirror but not acknowledged
+     * @param unackedBytes the size of those events
      */
     public record Mirror(
             NodeName node,

@@ -12,10 +12,11 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts saved messages into a queue that this node leads. They may be more than its length limits allow, because unacked
- * messages do not count for those. So the limits are suspended until the next publish, or until they are changed.
+ * Writes restored messages into a locally led queue. A backup may exceed the queue's length limits, because unacked
+ * messages do not count towards them. The limits are therefore suspended until the next publish, or until they are
+ * changed.
  *
- * <p>Owned by the queue's executor. Bound: one entry for each page that is not on disk yet.
+ * <p>Owned by the queue's executor. Bound: one entry per page that is not on disk yet.
  */
 final class RestoreHandler {
     private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
@@ -32,12 +33,12 @@ final class RestoreHandler {
         this.settings = settings;
     }
 
-    /** Before the queue starts. An earlier leader may have suspended the limits. */
+    /** Must be called before the queue starts. Keeps the limits suspended if an earlier leader suspended them. */
     void start() {
         setLimitsSuspended(RestorePublishIds.endsWithRestore(core.state()));
     }
 
-    /** Passes new settings on to the queue. */
+    /** Applies new settings to the queue. */
     void configure(QueueSettings newSettings) {
         limitsSuspended &= newSettings.maxLength() == settings.maxLength()
                 && newSettings.maxLengthBytes() == settings.maxLengthBytes();
@@ -45,7 +46,7 @@ final class RestoreHandler {
         queue.configure(limitsSuspended ? newSettings.withoutLengthLimits() : newSettings);
     }
 
-    /** Before a publish. */
+    /** Reinstates the length limits. */
     void beforePublish() {
         setLimitsSuspended(false);
     }
@@ -74,7 +75,7 @@ final class RestoreHandler {
         pendingPages.add(new PendingPage(core.state().end(), progress, future));
     }
 
-    /** Answers the pages that are on all needed disks. */
+    /** Completes the pages that are on disk on all needed replicas. */
     void endOfBatch() {
         while (!pendingPages.isEmpty() && pendingPages.element().lastEvent.compareTo(core.durable()) <= 0) {
             PendingPage page = pendingPages.remove();
@@ -82,7 +83,7 @@ final class RestoreHandler {
         }
     }
 
-    /** The leadership is over. */
+    /** Fails the pending pages when the leadership ends. */
     void close() {
         pendingPages.forEach(page -> page.future.completeExceptionally(leaderChanged()));
         pendingPages.clear();

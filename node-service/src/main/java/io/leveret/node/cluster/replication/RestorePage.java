@@ -5,11 +5,12 @@ import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import java.util.List;
 
 /**
- * Messages for the end of a queue, past its limits. The queue takes each number of a restore once, and in order. So a page
- * may be sent again, also after a restart or to the next leader. A page without messages asks for the progress.
+ * A page of messages to append to a queue, ignoring its length limits. The queue accepts each sequence number of a
+ * restore once and in order, so a page may be resent, even after a restart or to the next leader. An empty page only
+ * queries the progress.
  *
- * @param restoreId the same for all pages of one restore, and for no other
- * @param firstNumber the number of the first message, from 1
+ * @param restoreId the unique id of the restore, which all its pages share
+ * @param firstNumber the sequence number of the first message, starting at 1
  */
 public record RestorePage(long restoreId, long firstNumber, List<SavedMessage> messages) {
     public RestorePage {
@@ -19,10 +20,10 @@ public record RestorePage(long restoreId, long firstNumber, List<SavedMessage> m
     }
 
     /**
-     * How far a restore is with a queue. These messages are on the disks of all replicas in sync.
+     * The progress of a restore into one queue. The restored messages are on disk on all in-sync replicas.
      *
-     * @param restored the number of the last message that the queue has taken
-     * @param held the messages in the queue now, ready or unacked, wherever they came from
+     * @param restored the sequence number of the last message that the queue has accepted
+     * @param held the total number of ready and unacked messages in the queue, whether restored or not
      */
     public record Progress(long restored, long held) {}
 }

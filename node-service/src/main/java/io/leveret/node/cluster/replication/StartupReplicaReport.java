@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a starting node tells the cluster of its replicas, once it has sorted them out. Immutable.
+ * The report on its replicas that a starting node sends to the cluster after applying retention. Immutable.
  *
- * @param incompleteQueues incarnations of the queues whose replica here may lack what the metadata says that it has
+ * @param incompleteQueues the incarnations of the queues whose local replica may have less than the metadata assumes
  * @param replicasToMerge see {@link ClusterCommand.NodeBack#replicas}
  */
 record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicasToMerge) {
@@ -29,9 +29,9 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
     private static final Logger LOG = LoggerFactory.getLogger(StartupReplicaReport.class);
 
     /**
-     * Deletes the replicas that were removed, and sets those aside that nobody knows. Blocks.
+     * Deletes the replicas that the cluster has removed, and sets aside those that are unknown to it. Blocks.
      *
-     * @param storedMetadata what the data folder said before this start
+     * @param storedMetadata the metadata that was in the data directory before this startup
      * @param isReturning see {@link ReplicaRetentionPolicy#verdictsAtStartup}
      */
     static StartupReplicaReport applyRetention(
@@ -83,7 +83,7 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
         return name == null ? "number " + replica.incarnation() : name;
     }
 
-    /** The command by which the node is up. */
+    /** Returns the command that marks this node as up. */
     ClusterCommand toCommand(MetadataStore store, NodeRole role) {
         ClusterCommand.NodeUp nodeUp =
                 new ClusterCommand.NodeUp(store.localNode(), store.boot(), store.storeId(), role, incompleteQueues);

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas that were read back from a journal and are not open. It carries out the verdicts of {@link ReplicaRetentionPolicy}. One
- * thread at a time, which it blocks while it sets messages aside.
+ * The replicas that were recovered from a journal but are not open. Executes the verdicts of
+ * {@link ReplicaRetentionPolicy}. Not thread-safe. Setting messages aside blocks the caller.
  */
 public final class StoredReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(StoredReplicas.class);
@@ -42,12 +42,12 @@ public final class StoredReplicas {
 
     private final Journal journal;
     private final CorruptReplicas corruptReplicas;
-    /** By generation. */
+    /** Replica states by generation. */
     private final Map<Long, ReplicaState> states;
 
     private final Map<Long, Long> incarnations = new HashMap<>();
 
-    /** Reads all replicas of a journal that was just opened. */
+    /** Recovers all replicas from a newly opened journal. */
     public StoredReplicas(Journal journal) {
         JournalRecovery recovery = new JournalRecovery();
         this.journal = journal;
@@ -66,7 +66,7 @@ public final class StoredReplicas {
         return states;
     }
 
-    /** @param metadata tells the names of the queues */
+    /** @param metadata the metadata that provides the queue names */
     public List<ReplicaRetentionPolicy.StoredReplica> list(StoredMetadata metadata) {
         List<ReplicaRetentionPolicy.StoredReplica> result = new ArrayList<>();
         new TreeMap<>(states).forEach((generation, state) -> {
@@ -81,13 +81,12 @@ public final class StoredReplicas {
         return result;
     }
 
-    /** Deletes a replica. */
     void drop(long generation) {
         states.remove(generation);
         journal.drop(generation);
     }
 
-    /** Copies the messages of a replica, which stays in the journal. */
+    /** Copies a replica's messages to the set-aside store. The replica stays in the journal. */
     public SetAsideQueue copyTo(
             SetAsideStore setAside,
             ReplicaRetentionPolicy.StoredReplica replica,

@@ -2,10 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * The speed at which one mirror is synchronised, measured between two calls. A call too soon after the last one repeats
- * its result.
- */
+/** Measures a mirror's synchronisation rate between calls. Calls in quick succession return the last result. */
 final class SyncRateMeter {
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -14,7 +11,7 @@ final class SyncRateMeter {
     private long lastMissingCount;
     private long messagesPerSecond;
 
-    /** @return messages per second */
+    /** Takes a sample, and returns the rate in messages per second. */
     long sample(long now, long missingCount) {
         long elapsedNanos = now - lastSampleNanos;
         if (hasSample && elapsedNanos < MIN_INTERVAL_NANOS) {

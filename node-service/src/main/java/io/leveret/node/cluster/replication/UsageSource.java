@@ -3,15 +3,16 @@ package io.leveret.node.cluster.replication;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reports how the clients of all live nodes use a queue. Its leader cannot know that: it does not see the consumers and
- * requests of a node that is silent, unreachable or still subscribed to an earlier leader. Thread-safe.
+ * Reports how the clients of all live nodes use a queue. The leader cannot determine this alone, because it does not
+ * see the consumers and requests of a node that is unresponsive, unreachable or still subscribed to an earlier leader.
+ * Thread-safe.
  */
 @FunctionalInterface
 public interface UsageSource {
-    /** A live node has a consumer, or expects one back. The results of several nodes combine to their minimum. */
+    /** A live node has a consumer, or expects one to reconnect. Results from several nodes combine by minimum. */
     long IN_USE = -2;
 
-    /** A live node has not responded, or cannot tell yet. */
+    /** A live node has not responded, or has no reliable information yet. */
     long UNKNOWN = -1;
 
     /** Completes with the nanoseconds since the last use, {@link #IN_USE} or {@link #UNKNOWN}. Never fails. */

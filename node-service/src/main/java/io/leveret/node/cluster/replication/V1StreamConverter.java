@@ -4,8 +4,9 @@ import io.leveret.node.journal.V1JournalConverter;
 import java.nio.ByteBuffer;
 
 /**
- * Converts the journal streams of format 1. Their number is the incarnation of the queue, and they begin with a
- * generation. The converted metadata takes that number as the generation, so they now begin with the incarnation. Pure.
+ * Converts journal streams from format 1. In that format, the stream id is the queue's incarnation and the stream
+ * starts with a generation. The converted metadata uses the stream id as the generation, so a converted stream starts
+ * with the incarnation instead. Deterministic.
  */
 public final class V1StreamConverter implements V1JournalConverter.PayloadConverter {
     @Override

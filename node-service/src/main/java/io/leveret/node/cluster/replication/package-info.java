@@ -1,6 +1,6 @@
 /**
- * The replicas of this node. The package {@code core} has the replication protocol as pure logic; this package connects
- * it with the journal, the links, the metadata and the clock.
+ * The local replicas of a node. The {@code core} package implements the replication protocol without I/O; this package
+ * connects it to the journal, the links, the metadata and the clock.
  */
 @NullMarked
 package io.leveret.node.cluster.replication;

@@ -12,21 +12,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A queue of which one node has messages that no other node has. They are lost when that node is forgotten. Pure. */
+/** A queue with messages that only one node has, which {@code forget_cluster_node} would lose. Deterministic. */
 public record AtRiskQueue(QueueName queue, Kind kind) {
-    /** What the other nodes have of the queue. */
+    /** The reason why the other nodes cannot provide the queue's messages. */
     public enum Kind {
-        /** Nothing, and no policy asks for more. */
+        /** The queue has no other replica, and no policy requires one. */
         UNMIRRORED,
-        /** Nothing, although a policy asks for mirrors. */
+        /** The queue has no other replica, although a policy requires mirrors. */
         NO_MIRROR,
-        /** A replica that may lack messages. */
+        /** The other replicas may lack messages. */
         NOT_IN_SYNC,
-        /** The only whole replica is on another node that is down, and one that may lack messages would lead. */
+        /** The only complete replica is on another node that is down, so an incomplete one would be promoted. */
         STALE_PROMOTION
     }
 
-    /** Those of a node that is down, by name. */
+    /** Returns the at-risk queues of a node that is down, sorted by name. */
     public static List<AtRiskQueue> of(ClusterImage image, NodeName node) {
         SafetyAnalysis safety = new SafetyAnalysis(image);
         Set<QueueName> forcedPromotions =

@@ -16,14 +16,15 @@ import java.util.stream.Stream;
 /**
  * The state of the network between the nodes that the metadata records as live. Immutable.
  *
- * @param brokenLinks links between nodes that both respond
- * @param unresponsiveNodes nodes that do not respond. They may have failed, so their links count neither as working nor as broken.
+ * @param brokenLinks the broken links between nodes that both respond
+ * @param unresponsiveNodes the nodes that do not respond. They may have failed, so their links count as neither working
+ *     nor broken.
  */
 public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unresponsiveNodes) {
-    /** All live nodes reach each other. */
+    /** The state in which all live nodes can reach each other. */
     public static final Connectivity FULLY_CONNECTED = new Connectivity(List.of(), List.of());
 
-    /** @param reportedLinks by either end. Of several reports about one link, the first provides the cause. */
+    /** @param reportedLinks the broken links reported by either end; the first report of a link provides its cause */
     public static Connectivity of(Collection<BrokenLink> reportedLinks, Collection<NodeName> unresponsiveNodes) {
         Set<BrokenLink> distinct =
                 new TreeSet<>(Comparator.comparing(BrokenLink::node).thenComparing(BrokenLink::peer));
@@ -39,7 +40,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
                 .toList();
     }
 
-    /** The connectivity of the nodes that remain when these have left. */
+    /** Returns the connectivity that remains once the given nodes have left. */
     Connectivity without(Collection<NodeName> nodes) {
         return new Connectivity(
                 linksNotInvolving(brokenLinks, nodes),
@@ -50,7 +51,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
         return brokenLinks.isEmpty() && unresponsiveNodes.isEmpty();
     }
 
-    /** The nodes to which this one has a broken link, sorted by name. */
+    /** Returns the nodes to which the given node has a broken link, sorted by name. */
     public List<NodeName> partitionedFrom(NodeName node) {
         return brokenLinks.stream()
                 .filter(link -> link.involves(node.value()))
@@ -58,7 +59,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
                 .toList();
     }
 
-    /** One message for each broken link and each silent node, with the next step. */
+    /** Returns one message per broken link and unresponsive node, including the suggested action. */
     public List<String> problems() {
         return Stream.concat(
                         brokenLinks.stream().map(BrokenLink::describe),
@@ -69,7 +70,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
                 .toList();
     }
 
-    /** Whether some voter could be elected: it is known to reach a majority, including itself. */
+    /** Returns whether some voter is known to reach a majority, including itself, and so could be elected. */
     boolean hasMajority(ClusterImage image, Collection<NodeName> voters) {
         List<NodeName> available = voters.stream()
                 .filter(node -> image.isLive(node) && !unresponsiveNodes.contains(node))
@@ -82,7 +83,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
                         >= Majority.of(voters.size()));
     }
 
-    /** The placement once the leader has removed the mirrors that it cannot reach from the in-sync set. */
+    /** Returns the placement that results once the leader has removed unreachable mirrors from the in-sync set. */
     QueuePlacement withoutUnreachableMirrors(QueuePlacement queue) {
         NodeName leader = queue.leader();
         if (leader == null || brokenLinks.isEmpty()) {

@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stop or loss of some nodes would do. It applies the cluster's own rules in private, so it restates no rule of
- * promotion. Pure. One thread.
+ * Predicts the effects of stopping or losing a set of nodes. It dry-runs the cluster's own rules, so no promotion logic
+ * is duplicated here. Deterministic. Not thread-safe.
  */
 public final class DepartureForecast {
-    /** How the nodes go, which selects the policy key for promotions. */
+    /** The way in which the nodes leave, which determines the policy key that governs promotions. */
     public enum Departure {
         /** A crash or a partition. */
         LOSS,
@@ -35,7 +35,7 @@ public final class DepartureForecast {
     private final Connectivity connectivity;
     private final Connectivity remainingConnectivity;
 
-    /** Assumes that all live nodes reach each other. */
+    /** Assumes that all live nodes can reach each other. */
     public DepartureForecast(ClusterImage image, Departure departure, List<NodeName> nodes) {
         this(image, Connectivity.FULLY_CONNECTED, departure, nodes);
     }
@@ -53,12 +53,12 @@ public final class DepartureForecast {
         return remainingConnectivity.hasMajority(safetyAfter.image(), voters);
     }
 
-    /** The broken links and silent nodes that would remain. With any, the departure is not safe. */
+    /** Describes the broken links and unresponsive nodes that would remain, any of which makes the departure unsafe. */
     public List<String> remainingProblems() {
         return remainingConnectivity.problems();
     }
 
-    /** What becomes of a queue of the present image, if a majority is left. */
+    /** Returns the effect on a queue of the current image, assuming that a majority remains. */
     public Effect effectOn(QueueCondition queue) {
         QueueCondition after = conditionAfter(queue);
         NodeName leader = after == null ? null : after.placement().leader();
@@ -74,7 +74,7 @@ public final class DepartureForecast {
         return queue.placement().isLedBy(leader) ? Effect.NONE : Effect.FAILS_OVER;
     }
 
-    /** The mirrored queues that work now, and would stop or lack messages because of these nodes. */
+    /** Returns the mirrored queues that work now, but would stop or lack messages without these nodes. */
     public List<QueueCondition> mirrorCriticalQueues() {
         return placements()
                 .filter(queue -> queue.leader() != null && dependsOnDepartingNodes(queue))
@@ -83,7 +83,7 @@ public final class DepartureForecast {
                 .toList();
     }
 
-    /** The mirrored queues with a replica on these nodes. Each may be critical, if the image may be out of date. */
+    /** Returns the mirrored queues with a replica on these nodes. If the image is stale, any may be critical. */
     public List<QueueCondition> mirroredQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(node -> queue.replica(node) != null))
@@ -97,7 +97,7 @@ public final class DepartureForecast {
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
 
-    /** The queues that have an in-sync replica on these nodes, and would have too few for a publish without it. */
+    /** Returns the queues that would have too few in-sync replicas for a publish without these nodes. */
     List<QueueCondition> quorumCriticalQueues() {
         return placements()
                 .filter(queue -> nodes.stream().anyMatch(queue::isInSync))
@@ -126,11 +126,11 @@ public final class DepartureForecast {
         boolean isSafe = hasMajority
                 && remainingConnectivity.isFullyConnected()
                 && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
-        // A link that ends with the departure explains why a mirror behind it does not count.
+        // Include links of the departing nodes, because they explain why an unreachable mirror does not count.
         return new WhatIf(names(nodes), hasMajority, isSafe, effects, isSafe ? List.of() : connectivity.problems());
     }
 
-    /** Every queue stops. But a transient one is gone with its last replica all the same. */
+    /** Without a majority every queue stops, but a transient queue is still deleted with its last replica. */
     private Effect effectWithoutMajority(QueuePlacement queue) {
         return placementAfter(queue) == null ? effectOn(safetyBefore.conditionOf(queue)) : Effect.STOPS;
     }
@@ -149,7 +149,7 @@ public final class DepartureForecast {
         return safetyBefore.image().placements().values().stream();
     }
 
-    /** A mirror that cannot reach its leader can leave the in-sync set at any moment, before or after the departure. */
+    /** A mirror that cannot reach its leader may leave the in-sync set either before or after the departure. */
     private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(queue));
         return after == null ? null : remainingConnectivity.withoutUnreachableMirrors(after);

@@ -10,14 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a drain would do to the queues that a node leads, by the rules of the placement controller. Pure.
+ * Predicts how a drain would affect the queues that a node leads, using the placement controller's rules.
+ * Deterministic.
  *
  * @param movableCount the number of leaders that would move
- * @param unmovableQueues the queues that no other node may lead
+ * @param unmovableQueues the queues that no other node is eligible to lead
  */
 public record DrainForecast(int movableCount, List<QueueName> unmovableQueues) {
 
-    /** @param isSynchronising whether all mirrors are going to be synchronised */
+    /** @param isSynchronising whether all mirrors will be synchronised first */
     public static DrainForecast of(ClusterImage image, NodeName node, boolean isSynchronising) {
         SafetyAnalysis afterDrain =
                 new SafetyAnalysis(image.apply(image.index() + 1, new ClusterCommand.SetDraining(node, true))

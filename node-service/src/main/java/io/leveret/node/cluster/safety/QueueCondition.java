@@ -13,11 +13,17 @@ import io.leveret.node.cluster.placement.PlannedLoads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What holds for one queue with this placement and policy, among the nodes of one image. Pure. One thread. */
+/**
+ * Replication health of one queue, derived from its placement and policy in one metadata image. Deterministic. Not
+ * thread-safe.
+ */
 public record QueueCondition(
         PlannedLoads loads, QueueDefinition definition, EffectivePolicy policy, QueuePlacement placement) {
 
-    /** The absent nodes that may have messages which the leader lacks. With any, the queue is <em>incomplete</em>. */
+    /**
+     * Returns the down nodes that may hold messages the leader lacks. If there are any, the queue is
+     * <em>incomplete</em>.
+     */
     public List<NodeName> nodesWithMissingMessages() {
         return nodesWithMissingMessages(image(), placement);
     }
@@ -30,7 +36,7 @@ public record QueueCondition(
         return loads.image();
     }
 
-    /** Whether it is mirrored, and yet only its leader has all messages. */
+    /** Whether the queue is mirrored but has no live in-sync mirror. */
     public boolean isUnprotected() {
         return liveInSyncCount() < 2 && isMirrored();
     }
@@ -40,7 +46,10 @@ public record QueueCondition(
         return placement.leader() != null && countUnsynchronised(placement.nodes()) > 0;
     }
 
-    /** Without a mirroring policy it is, so that the last mirrors can be dropped. */
+    /**
+     * Whether mirrors synchronise automatically. True without a mirroring policy, so that the last mirrors can be
+     * dropped.
+     */
     public boolean isSyncAutomatic() {
         MirroringPolicy mirroring = mirroring();
         return mirroring == null || mirroring.isSyncAutomatic();
@@ -50,14 +59,14 @@ public record QueueCondition(
         return placement.mirrors().stream().anyMatch(image()::isLive);
     }
 
-    /** How many of these nodes run, and lack the queue's backlog. */
+    /** Counts the given nodes that are live but not in sync. */
     long countUnsynchronised(List<NodeName> nodes) {
         return nodes.stream()
                 .filter(node -> image().isLive(node) && !placement.isInSync(node))
                 .count();
     }
 
-    /** The nodes that the policy asks for, the leader first. */
+    /** Returns the nodes that should hold replicas according to the policy, leader first. */
     List<NodeName> targetNodes() {
         return PlacementPlanner.targetNodes(loads, placement, mirroring());
     }
@@ -67,7 +76,7 @@ public record QueueCondition(
         return placement.replicas().size() > 1 || requiresMirrors();
     }
 
-    /** In a cluster of one data node, no policy does. */
+    /** Whether the policy requires mirrors. Always false in a cluster with a single data node. */
     boolean requiresMirrors() {
         MirroringPolicy mirroring = mirroring();
         return mirroring != null && mirroring.asksForMirrors() && image().dataNodeCount() > 1;

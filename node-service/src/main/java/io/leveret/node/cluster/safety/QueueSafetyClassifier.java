@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives each queue of an image its verdict. A queue is safe only if the {@link DepartureForecast} for the loss of each node, and of each
- * zone, says so. Pure. One thread.
+ * Classifies the safety of each queue in a metadata image. A queue is safe only if, according to the
+ * {@link DepartureForecast}, it survives the loss of any one node or zone. Deterministic. Not thread-safe.
  */
 public final class QueueSafetyClassifier {
-    /** What the leader reports, which the metadata does not record. */
+    /** State reported by a queue's leader. It is not recorded in the metadata. */
     public enum LeaderState {
         SERVING,
         SYNCHRONISING,
-        /** A mirror lacks messages and is not getting them, as after {@code cancel_sync_queue}. */
+        /** A mirror is out of sync and is not being synchronised, for example after {@code cancel_sync_queue}. */
         NOT_SYNCHRONISING,
         BROKEN
     }
@@ -32,7 +32,7 @@ public final class QueueSafetyClassifier {
     private final boolean survivesZoneLoss;
     private final boolean survivesNodeLoss;
 
-    /** @param hasMajority whether this node is with a majority; if not, the image may be out of date */
+    /** @param hasMajority whether this node is part of a majority; if not, the image may be stale */
     public QueueSafetyClassifier(
             ClusterImage image, Connectivity connectivity, Collection<NodeName> voters, boolean hasMajority) {
         this.connectivity = connectivity;
@@ -92,7 +92,7 @@ public final class QueueSafetyClassifier {
         return worstEffect == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : zoneReason(queue);
     }
 
-    /** A witness has no clients, so a link to it blocks nobody. */
+    /** Ignores broken links to witnesses, which have no clients that could be blocked. */
     private boolean isLeaderUnreachable(QueueCondition queue) {
         NodeName leader = queue.placement().leader();
         return leader != null
@@ -106,7 +106,7 @@ public final class QueueSafetyClassifier {
         return nodes.stream().anyMatch(connectivity.unresponsiveNodes()::contains);
     }
 
-    /** For a queue whose mirror is in sync, but might not be able to take over. */
+    /** Classifies a queue whose mirror is in sync, but may be unable to take over because of the network. */
     private SafetyReason networkReason(QueueCondition queue) {
         if (isAnyUnresponsive(queue.placement().mirrors())) {
             return SafetyReason.MIRROR_SILENT;
@@ -114,7 +114,7 @@ public final class QueueSafetyClassifier {
         return connectivity.brokenLinks().isEmpty() ? SafetyReason.NODE_SILENT : SafetyReason.LINK_BROKEN;
     }
 
-    /** For a queue that survives the loss of any node. */
+    /** Classifies a queue that survives the loss of any one node by the effect of losing a zone. */
     private SafetyReason zoneReason(QueueCondition queue) {
         Effect worstEffect = zoneLosses.stream()
                 .map(loss -> loss.effectOn(queue))
@@ -134,7 +134,7 @@ public final class QueueSafetyClassifier {
         } else if (queue.image().dataNodeCount() < 2) {
             return SafetyReason.ONE_NODE;
         }
-        // A merge with an operator policy can leave ha-mode without fitting parameters.
+        // Merging with an operator policy can leave ha-mode without matching parameters.
         return queue.mirroring() != null || queue.policy().definition().containsKey(PolicyKeys.HA_MODE)
                 ? SafetyReason.NO_MIRROR
                 : SafetyReason.NO_POLICY;

@@ -7,19 +7,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the stop of a node would take from the others: their majority, or copies that queues need for a publish. Pure.
+ * Describes why stopping a node is unsafe: the cluster would lose its majority, or queues would have too few replicas
+ * to accept publishes. Deterministic.
  *
- * @param queues those that would refuse publishes
- * @param isPermanent whether it is useless to wait, because all voters run and these queues have all their copies
+ * @param queues the queues that would refuse publishes
+ * @param isPermanent whether waiting cannot help, because all voters are up and these queues are fully in sync
  */
 public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isPermanent) {
     public static final String NETWORK_PROBLEMS = "The remaining nodes are not known to reach each other";
 
-    /** A paused node cannot know which nodes run. */
+    /** The risk reported by a paused node, which cannot determine which nodes are up. */
     public static final QuorumRisk PAUSED =
             new QuorumRisk("This node has no majority of the cluster with it", List.of(), false);
 
-    /** Null if the node may stop. The only node of a cluster always may, as in RabbitMQ. */
+    /**
+     * Returns the risk of stopping the node, or null if it is safe. As in RabbitMQ, the only node of a cluster may
+     * always stop.
+     */
     public static @Nullable QuorumRisk ofStop(
             NodeName node, Collection<NodeName> voters, ClusterImage image, Connectivity connectivity) {
         List<NodeName> otherVoters =

@@ -16,8 +16,9 @@ public final class ReadinessRule {
     private @Nullable NodeName alternative;
 
     /**
-     * A node becomes unready if the alternative misses at most half as many leaders, and stays so while it misses fewer. This
-     * hysteresis prevents flapping when queues are declared and deleted, or when the affected clients move away.
+     * Re-evaluates readiness. The node becomes unready if another node has at most half as many unreachable leaders,
+     * and stays unready while that node has fewer. This hysteresis prevents flapping when queues are declared and
+     * deleted, or when the affected clients move away.
      *
      * @param servingNodes the nodes that accept clients
      * @param hasAffectedClients whether a client of this node uses a queue whose leader is unreachable

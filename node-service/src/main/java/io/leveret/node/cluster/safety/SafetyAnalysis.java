@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** What holds for the nodes and queues of one image of the metadata. Pure. One thread. */
+/** Analyses the safety of the nodes and queues in one metadata image. Deterministic. Not thread-safe. */
 public final class SafetyAnalysis {
     private final ClusterImage image;
 
@@ -36,7 +36,9 @@ public final class SafetyAnalysis {
         return loads;
     }
 
-    /** Matches the queue's name against the policies, so keep the result for further questions. */
+    /**
+     * Returns the queue's condition. This matches its name against the policies, so callers should reuse the result.
+     */
     public QueueCondition conditionOf(QueuePlacement queue) {
         QueueDefinition definition =
                 Objects.requireNonNull(image.definitions().queue(queue.queue()), "the placement is from another image");
@@ -47,7 +49,7 @@ public final class SafetyAnalysis {
         return policies.forQueue(image.definitions(), queue);
     }
 
-    /** The incomplete queues, by each node whose disk they need. */
+    /** Returns the incomplete queues, grouped by each down node that may hold their missing messages. */
     public Map<NodeName, List<QueueName>> incompleteQueuesByNode() {
         Map<NodeName, List<QueueName>> byNode = new TreeMap<>();
         if (!image.nodes().values().stream().allMatch(ClusterNode::isLive)) {

@@ -23,14 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failovers on the node that takes over, and repeats there which queues are incomplete. Any thread; the reminder is
- * owned by its executor. Bound: a line for each kind of promotion and former leader in a command, however many queues it has.
+ * Logs failovers on the node that takes over, and periodically logs a reminder about its incomplete queues.
+ * Thread-safe; the reminder is owned by the executor. Bound: per command, one line for each promotion kind and former
+ * leader, regardless of the number of queues.
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);
     private static final long REMINDER_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** New leaders have taken over by then, and can count what they lack. */
+    /** Delay of the first reminder after a failover, so that new leaders are able to count missing messages. */
     private static final long FIRST_REMINDER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int MAX_LISTED_QUEUES = 5;
@@ -40,7 +41,7 @@ public final class SafetyLog implements MetadataListener {
     private final SerialExecutor executor;
     private @Nullable Cancellable reminder;
 
-    /** Asks a local leader about how many messages it lacks; 0 if that is unknown. */
+    /** Estimates how many messages a local leader is missing; 0 if unknown. */
     public interface MissingMessageCounter {
         CompletionStage<Long> count(QueueName queue);
     }
@@ -53,7 +54,7 @@ public final class SafetyLog implements MetadataListener {
         this.executor = executor;
     }
 
-    /** It ends with the executor. */
+    /** Starts logging. The reminders stop when the executor shuts down. */
     public static void start(MetadataStore store, MissingMessageCounter missingMessages, SerialExecutor executor) {
         SafetyLog log = new SafetyLog(store, missingMessages, executor);
         store.addListener(log);
@@ -115,7 +116,7 @@ public final class SafetyLog implements MetadataListener {
         });
     }
 
-    /** Every node speaks for a queue without a leader. */
+    /** Whether this node reports on the queue. Every node reports on a leaderless queue. */
     private boolean isReportedLocally(@Nullable QueuePlacement queue) {
         return queue != null && (queue.leader() == null || queue.isLedBy(store.localNode()));
     }

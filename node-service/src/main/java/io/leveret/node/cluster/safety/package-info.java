@@ -1,4 +1,4 @@
-/** What is true of a queue's safety now, and what would be without some nodes. */
+/** Evaluates how safe each queue is now, and how safe it would be if certain nodes were lost. */
 @NullMarked
 package io.leveret.node.cluster.safety;
 

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Plans the users, vhosts and permissions of a definitions file. One thread. */
+/** Plans the users, vhosts and permissions of a definitions file. Not thread-safe. */
 final class AccessImportPlanner {
     private static final String PASSWORD_HASH = "password_hash";
 
@@ -46,12 +46,12 @@ final class AccessImportPlanner {
         this.randomness = randomness;
     }
 
-    /** @param importer gets all permissions in new vhosts, unless the file gives others; null for nobody */
+    /** @param importer the user who gets all permissions in new vhosts, unless the file sets others; may be null */
     void planAll(@Nullable UserName importer) {
         DefinitionsImage imageBefore = plan.image();
         plan.planLastWins(file.entries("users"), this::planUser);
         plan.planLastWins(file.entries("vhosts"), this::planVhost);
-        // One after the other, because a vhost may need the user whom an earlier one has brought.
+        // Planned sequentially, because a vhost's defaults may need a user created for an earlier vhost.
         file.entries("vhosts").forEach(each -> plan.planEach(List.of(each), entry -> addDefaults(entry, imageBefore)));
         plan.planLastWins(file.entries("permissions"), this::planPermission);
         plan.planLastWins(file.entries("topic_permissions"), this::planTopicPermission);
@@ -99,7 +99,10 @@ final class AccessImportPlanner {
         }
     }
 
-    /** Any text may be a tag, so a mistyped one would silently give no rights. */
+    /**
+     * Warns about a tag that resembles a known one. Any string is a valid tag, so a typo would silently grant no
+     * permissions.
+     */
     private static void warnIfMistyped(ImportEntry entry, String tag) {
         String normalizedTag = Normalizer.normalize(tag, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
@@ -119,7 +122,10 @@ final class AccessImportPlanner {
         }
     }
 
-    /** The same password with a new salt would count as a change, and end the sessions of the user. */
+    /**
+     * Reuses the stored hash if the password is unchanged. A new salt would count as a change and end the user's
+     * sessions.
+     */
     private UserDefinition reuseStoredHash(UserDefinition user, String password) {
         UserDefinition existing = plan.image().user(user.name());
         return existing != null
@@ -131,7 +137,7 @@ final class AccessImportPlanner {
                 : user;
     }
 
-    /** Older versions export only the name of a vhost. Then its description and tags stay as they are. */
+    /** Plans a vhost. Older versions export only its name, in which case its description and tags are kept. */
     private void planVhost(ImportEntry entry) {
         VhostName name = new VhostName(entry.addressableName());
         JsonNode description = vhostField(entry, "description");
@@ -168,7 +174,7 @@ final class AccessImportPlanner {
                 .forEach(change -> plan.addUpdate(entry, change));
     }
 
-    /** The HTTP API of RabbitMQ writes these members into the vhost, and its command line into {@code metadata}. */
+    /** Reads a vhost field. RabbitMQ's HTTP API exports it at the top level, and its CLI under {@code metadata}. */
     private static JsonNode vhostField(ImportEntry vhost, String field) {
         JsonNode json = vhost.json();
         return json.hasNonNull(field) ? json.path(field) : json.path("metadata").path(field);

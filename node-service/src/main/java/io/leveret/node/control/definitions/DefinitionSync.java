@@ -21,9 +21,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Brings the definitions of a vhost from the cluster that this one stands by for: its queues, exchanges, bindings, policies
- * and permissions, and the users who have these. Parameters stay there, because a shovel must not run in both places.
- * Nothing is deleted here. Otherwise a cluster that has lost its disks, and starts empty, would empty this one.
+ * Copies a vhost's definitions from the active cluster to this passive one: queues, exchanges, bindings, policies,
+ * permissions, and the users who hold those permissions. Parameters are not copied, because a shovel must not run in
+ * both clusters. Nothing is ever deleted, so an active cluster that restarts empty after losing its disks cannot wipe
+ * this one.
  */
 public final class DefinitionSync implements RemoteDefinitionsImporter {
     private static final String PERMISSIONS = "permissions";
@@ -32,7 +33,7 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
 
     private final ControlContext context;
 
-    /** Bound: the addresses that operators have set since the start of this node. */
+    /** API clients by address. Bound: one per address configured since this node started. */
     private final Map<ApiAddress, SourceClusterApi> clusters = new ConcurrentHashMap<>();
 
     public DefinitionSync(ControlContext context) {
@@ -69,7 +70,7 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
         }
     }
 
-    /** The part of a definitions file that belongs to a vhost. */
+    /** Returns the subset of a definitions file that belongs to a vhost. */
     private static ObjectNode filterByVhost(JsonNode file, VhostName vhost) {
         ObjectNode subset = Json.MAPPER.createObjectNode();
         copyMatching(

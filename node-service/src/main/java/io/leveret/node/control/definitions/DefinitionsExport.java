@@ -33,15 +33,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All definitions, in the format of definition files. Exclusive and internal queues are left out, and so are the default
- * objects of each vhost.
+ * Exports definitions in the definitions file format. Omits exclusive and internal queues, and each vhost's default
+ * objects.
  */
 public final class DefinitionsExport {
     private static final String OPERATOR_POLICY = "operator_policy";
 
     private DefinitionsExport() {}
 
-    /** All definitions, as import_definitions reads them. */
+    /** Serialises all definitions in the format that import_definitions reads. */
     public static byte[] toJson(DefinitionsImage image, String version) {
         return Json.toBytes(exportAll(image, version));
     }
@@ -158,7 +158,10 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    /** A queue that is older than the default type of its vhost names its own, or an import would give it that one. */
+    /**
+     * Returns the arguments to export. A queue that predates its vhost's default queue type gets an explicit type, or
+     * an import would assign it the default.
+     */
     private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
         Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
         arguments.remove(DelayQueue.MARKER_ARGUMENT); // release 0.3.0 accepted it from clients

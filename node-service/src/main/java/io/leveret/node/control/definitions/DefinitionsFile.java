@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The objects of a definitions file, or of several files that count as one. It serves for one import. One thread. */
+/** The entries of a definitions file, or of several files treated as one. Used for a single import. Not thread-safe. */
 public final class DefinitionsFile {
     private static final List<String> CLUSTER_SECTIONS =
             List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
     private static final List<String> VHOST_SECTIONS =
             List.of("parameters", "policies", "queues", "exchanges", "bindings");
 
-    /** The versions up to 3.5 knew MD5 only, so their files name no algorithm. */
+    /** Matches RabbitMQ versions up to 3.5, which supported only MD5 and so export no hashing algorithm. */
     private static final Pattern MD5_ONLY_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
 
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
@@ -30,17 +30,17 @@ public final class DefinitionsFile {
     private boolean hasPolicyList;
     private boolean isFromLeveret;
 
-    /** @param targetVhost the vhost of all objects; null when each object names its own */
+    /** @param targetVhost the vhost to import all objects into; null if each object names its own */
     DefinitionsFile(@Nullable VhostName targetVhost) {
         this.targetVhost = targetVhost;
     }
 
-    /** One file for the whole cluster. */
+    /** Wraps a single file of cluster-wide definitions. */
     public static DefinitionsFile of(JsonNode json) {
         return new DefinitionsFile(null).add("", json);
     }
 
-    /** @param prefix of the places, which tells the files apart */
+    /** @param prefix prepended to each entry's location, to distinguish the files */
     DefinitionsFile add(String prefix, JsonNode json) {
         hasPolicyList |= json.has("policies");
         isFromLeveret |= json.path("product_name").asString("").equals(OverviewResource.PRODUCT);
@@ -77,8 +77,8 @@ public final class DefinitionsFile {
     }
 
     /**
-     * Skips the queues that no client could declare. A restore and a migration keep them, because a server-named queue may
-     * hold messages.
+     * Skips queues with reserved names, which no client could declare. Restores and migrations keep them, because a
+     * server-named queue may hold messages.
      */
     DefinitionsFile skipReservedQueues() {
         entries("queues").stream()
@@ -87,12 +87,15 @@ public final class DefinitionsFile {
         return this;
     }
 
-    /** Every export has one, if only an empty one. A file without it says nothing about the policies of its queues. */
+    /**
+     * Whether the file has a policy list. Every export does, even if it is empty. Without one, the policies of the
+     * file's queues are unknown.
+     */
     boolean hasPolicyList() {
         return hasPolicyList;
     }
 
-    /** Any other file counts as written for RabbitMQ. */
+    /** Whether Leveret exported the file. Any other file is assumed to be written for RabbitMQ. */
     boolean isFromLeveret() {
         return isFromLeveret;
     }
@@ -105,7 +108,7 @@ public final class DefinitionsFile {
         return byKind.values().stream().flatMap(List::stream);
     }
 
-    /** The algorithm of a user's hash. */
+    /** Returns the algorithm of a user's password hash. */
     String hashingAlgorithm(ImportEntry user) {
         if (user.json().hasNonNull("hashing_algorithm")) {
             return user.requiredString("hashing_algorithm");

@@ -31,22 +31,26 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * One import of definitions: first it is planned, which changes nothing, and then it may be applied. It adds and replaces
- * objects, and deletes none. One thread, which it blocks. Bound: {@value #MAX_IN_FLIGHT} proposals at a time.
+ * A single import of definitions. It is first planned, which changes nothing, and may then be applied. It adds and
+ * replaces objects but never deletes any. Not thread-safe; blocks the calling thread. Bound: {@value #MAX_IN_FLIGHT}
+ * proposals in flight.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
 
-    /** Half of what a node may have under way, so that its other changes do not wait for room. */
+    /** Half of the node's limit on in-flight proposals, which leaves capacity for its other changes. */
     private static final int MAX_IN_FLIGHT = 512;
 
-    /** A queue is much more work than any other object. */
+    /** A lower limit for queues, which are much more expensive to create than other objects. */
     private static final int MAX_QUEUES_IN_FLIGHT = 128;
 
-    /** A change may be proposed again without harm, so a long import outlasts an election. */
+    /** Changes are idempotent, so they are retried to let a long import survive an election. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /** Queues that are declared together are placed alike. So they are at most this part of those before them. */
+    /**
+     * Queues declared in one batch get similar placements, so a batch is limited to the number of queues already
+     * declared, divided by this value.
+     */
     private static final int QUEUE_BATCH_DIVISOR = 8;
 
     private final Definitions store;
@@ -62,7 +66,7 @@ public final class DefinitionsImport {
         this.review = review;
     }
 
-    /** @param importer gets all permissions in new vhosts; null for nobody */
+    /** @param importer the user who gets all permissions in new vhosts, or null */
     public static DefinitionsImport plan(ControlContext context, DefinitionsFile file, @Nullable UserName importer) {
         ClusterImage cluster = Await.result(context.store().clusterUpToDate());
         Set<String> nodes = Stream.concat(cluster.nodes().keySet().stream(), cluster.addresses().keySet().stream())
@@ -81,7 +85,7 @@ public final class DefinitionsImport {
         return new DefinitionsImport(context.store(), file, plan, review);
     }
 
-    /** Also those that are down or still starting. */
+    /** Returns all data nodes, including those that are down or still starting. */
     private static Set<NodeName> dataNodes(ClusterImage cluster) {
         Set<NodeName> nodes = new HashSet<>(cluster.nodes().keySet());
         nodes.addAll(cluster.addresses().keySet());
@@ -90,10 +94,10 @@ public final class DefinitionsImport {
     }
 
     /**
-     * How the policy or the mirrors of queues will differ from the source, and which policies cause it, by the identity of
-     * their JSON.
+     * Describes how the policies or mirrors of queues will differ from the source, and which policies cause the
+     * difference. The result is an identity map keyed by each object's JSON.
      *
-     * @param sourceQueues the source's {@code /api/queues}; a missing node if it was not asked
+     * @param sourceQueues the source's {@code /api/queues} response; a missing node if it was not queried
      */
     public Map<JsonNode, String> policyDifferences(JsonNode sourceQueues) {
         Map<JsonNode, String> differences = new IdentityHashMap<>();
@@ -101,7 +105,7 @@ public final class DefinitionsImport {
         return differences;
     }
 
-    /** Whether an object of the file is wrong. */
+    /** Whether any entry of the file is invalid. */
     boolean hasRefusedEntries() {
         return file.entries().anyMatch(ImportEntry::isRefused);
     }
@@ -110,7 +114,7 @@ public final class DefinitionsImport {
         return ImportReport.of(isApplied, file.entries().map(ImportEntry::view).toList());
     }
 
-    /** Why objects are refused or skipped, by the identity of their JSON. */
+    /** Returns the reason for each refused or skipped object, in an identity map keyed by the object's JSON. */
     public Map<JsonNode, String> omissionReasons() {
         Map<JsonNode, String> reasons = new IdentityHashMap<>();
         file.entries()
@@ -120,24 +124,31 @@ public final class DefinitionsImport {
         return reasons;
     }
 
-    /** Writes the counts into the log, and each object with notes. @param source a file, or who has sent it */
+    /**
+     * Logs a summary of the import, and a warning for each object that has notes.
+     *
+     * @param source the file name, or the user who uploaded the definitions
+     */
     void log(String source) {
         ImportReport report = report();
         report.remarks().forEach(line -> LOG.warn("definitions from {}: {}", source, line));
         LOG.info("definitions from {} are imported: {}", source, report.summary());
     }
 
-    /** Makes all objects that are neither refused nor skipped. @param author as events name it */
+    /**
+     * Applies all entries that are neither refused nor skipped.
+     *
+     * @param author the user name to record in events
+     */
     public DefinitionsImport apply(String author) {
         return apply(author, appliedCount -> {});
     }
 
-    /** The number of changes that the file needs. */
     int changeCount() {
         return plan.rounds().stream().mapToInt(List::size).sum();
     }
 
-    /** @param progress hears how many changes are made so far */
+    /** @param progress receives the number of changes applied so far */
     DefinitionsImport apply(String author, IntConsumer progress) {
         int appliedCount = 0;
         for (List<Step> round : plan.rounds()) {
@@ -174,7 +185,10 @@ public final class DefinitionsImport {
         refusals.forEach(this::onRefused);
     }
 
-    /** A change that the definitions still allow was refused for a limit of the node, and so would the rest be. */
+    /**
+     * Handles a rejected step. If the definitions would still allow the change, it hit a node limit that the remaining
+     * changes would also hit, so the import is aborted.
+     */
     private void onRefused(Step step, String reason) {
         if (PassiveGuard.refusalReason(step.change(), store.image()) != null) {
             step.entry().skip(reason);
@@ -187,7 +201,7 @@ public final class DefinitionsImport {
         step.entry().skip("the cluster has changed during the import: " + reason);
     }
 
-    /** @return the reasons of the refused steps, in their order */
+    /** Submits the steps, and returns the reason for each rejected one, in step order. */
     private Map<Step, String> propose(List<Step> steps, String author) {
         Map<Step, String> refusals = new LinkedHashMap<>();
         List<CompletionStage<Outcome>> outcomes =

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 public final class DefinitionsResource {
     private final ResourceContext resources;
 
-    /** The imports of this node. Bound: one for each thread of the HTTP server. */
+    /** Imports in progress on this node. Bound: one per HTTP server thread. */
     private final Map<ControlRequest, ImportProgress> activeImports = new ConcurrentHashMap<>();
 
     public DefinitionsResource(ResourceContext resources) {
@@ -61,7 +61,7 @@ public final class DefinitionsResource {
         return importAll(request, request.vhost());
     }
 
-    /** @param targetVhost the vhost of all objects in the file; null when each object names its own */
+    /** @param targetVhost the vhost to import all objects into; null if each object names its own */
     private HandlerResponse importAll(ControlRequest request, @Nullable VhostName targetVhost) {
         String node = resources.context().store().localNode().value();
         BiConsumer<Integer, Integer> progress =
@@ -100,7 +100,7 @@ public final class DefinitionsResource {
             plannedImport
                     .apply(request.author(), done -> progress.accept(done, plannedImport.changeCount()))
                     .log("user '" + request.author() + "'");
-            // Objects that already existed were not submitted, and an earlier import of them may still be under way.
+            // Objects that already existed were not submitted, and an earlier import of them may still be in progress.
             Await.result(resources.requireWritable().store().whenPropagated());
         }
         return includeReport ? HandlerResponse.ok(plannedImport.report()) : HandlerResponse.noContent();

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** One object of a definitions file, and what becomes of it. One thread. */
+/** One object in a definitions file, together with its import result. Not thread-safe. */
 final class ImportEntry {
     private final String kind;
     private final JsonNode json;
@@ -20,8 +20,8 @@ final class ImportEntry {
     private Result result = Result.UNCHANGED;
 
     /**
-     * @param kind the list of the object in the file, such as {@code queues}
-     * @param targetVhost the vhost of all objects in the file; null when each object names its own
+     * @param kind the section of the file that contains the object, such as {@code queues}
+     * @param targetVhost the vhost to import all objects into; null if each object names its own
      */
     ImportEntry(String kind, String location, JsonNode json, @Nullable VhostName targetVhost) {
         this.kind = kind;
@@ -38,11 +38,11 @@ final class ImportEntry {
         return location;
     }
 
-    /** A text that the object must have. The exception does not show the object, which may have a password. */
+    /** Returns a required string field. The exception omits the object, which may contain a password. */
     String requiredString(String field) {
         JsonNode value = json.path(field);
         if (!value.isString()) {
-            // Scripts look for the word that RabbitMQ has for this.
+            // Scripts match on "undefined", the word that RabbitMQ uses for this error.
             String missingMessage = "no " + field + " (the field is undefined)";
             throw new IllegalArgumentException(
                     json.hasNonNull(field) ? "the " + field + " must be a string" : missingMessage);
@@ -50,7 +50,7 @@ final class ImportEntry {
         return value.stringValue();
     }
 
-    /** The name of an object that only a URL can address later. */
+    /** Returns the object's name, and rejects one that could not be addressed in a URL later. */
     String addressableName() {
         String name = requiredString("name");
         if (name.indexOf('\0') >= 0) {
@@ -59,12 +59,12 @@ final class ImportEntry {
         return name;
     }
 
-    /** A text of the object; empty when it has none. */
+    /** Returns a string field, or the empty string if it is absent. */
     String optionalString(String field) {
         return json.path(field).asString("");
     }
 
-    /** The arguments. Erlang writes an empty object as an empty list. */
+    /** Returns the arguments. Accepts an empty list, which is how Erlang writes an empty object. */
     Map<String, Object> arguments() {
         JsonNode value = json.path("arguments");
         if (json.hasNonNull("arguments") && !value.isObject() && !(value.isArray() && value.isEmpty())) {
@@ -77,12 +77,12 @@ final class ImportEntry {
         return targetVhost != null ? targetVhost : new VhostName(requiredString("vhost"));
     }
 
-    /** Unlike {@link #vhost}, this does not refuse a missing or invalid name. */
+    /** Like {@link #vhost}, but does not reject a missing or invalid name. */
     String rawVhostName() {
         return targetVhost != null ? targetVhost.value() : optionalString("vhost");
     }
 
-    /** Tells the object from others of its kind, unless it is a binding. */
+    /** Returns a key that identifies the object within its section. Not unique for bindings. */
     List<String> identity() {
         return List.of(
                 targetVhost == null ? optionalString("vhost") : "",
@@ -99,7 +99,7 @@ final class ImportEntry {
         };
     }
 
-    /** Of several results the most remarkable one counts. */
+    /** Records a result, unless a more significant one is already recorded. */
     void recordResult(Result newResult) {
         if (newResult.compareTo(result) > 0) {
             result = newResult;
@@ -110,7 +110,7 @@ final class ImportEntry {
         notes.add(note);
     }
 
-    /** The object is not as written. That is no news when it was there before. */
+    /** Reports that the object is imported differently than written, unless it already existed or is omitted. */
     void markChanged(String description) {
         if (result != Result.UNCHANGED && !isOmitted()) {
             recordResult(Result.CHANGED);

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Notes on objects that are valid, but will not do what their author may expect. Pure. */
+/** Adds notes to imported objects that are valid but may not behave as their author expects. Deterministic. */
 final class ImportNotes {
     private static final String NO_STREAMS = "Leveret does not support streams";
     private static final String MIRRORING_NEEDS_POLICY = "only policies mirror a queue";
     private static final String MEMORY_MANAGED_BY_NODE = "the node decides which messages stay in memory";
 
-    /** The reasons why keys of policies have no effect. Arguments have the same names after "x-". */
+    /** Policy keys that have no effect, with the reason. Queue arguments use the same names, prefixed with "x-". */
     private static final Map<String, String> INEFFECTIVE_KEYS = Map.ofEntries(
             Map.entry("ha-policy", MIRRORING_NEEDS_POLICY),
             Map.entry("ha-policy-params", MIRRORING_NEEDS_POLICY),
@@ -79,7 +79,7 @@ final class ImportNotes {
         }
     }
 
-    /** Notes policies that match no queue, or lose queues to another one only by their name. */
+    /** Adds a note to each policy that matches no queue, or that ties on priority with another policy. */
     static void checkPolicyMatches(List<ImportEntry> policies, DefinitionsImage image) {
         policies.stream()
                 .filter(entry -> !entry.isOmitted())
@@ -125,7 +125,7 @@ final class ImportNotes {
                         winner.name(), loser.name(), queue.name().value(), isMirrorLost ? ", which have one copy" : "");
     }
 
-    /** An address without a vhost means "/", and not the vhost of the shovel. */
+    /** Warns if a shovel's URI omits the vhost, which then means "/" rather than the shovel's own vhost. */
     static void checkShovel(ImportEntry entry, DefinitionsImage image) {
         JsonNode shovel = entry.json().path("value");
         for (String endpoint : List.of("src", "dest")) {

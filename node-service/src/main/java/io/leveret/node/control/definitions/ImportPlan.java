@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The changes that an import needs. Each is tried on a private image, by the rules that the cluster will apply. So all
- * results are known before anything changes, and what is there already is never proposed. Pure; one thread.
+ * The changes that an import requires. Each is tried on a private copy of the image, with the same rules that the
+ * cluster applies. All results are therefore known before anything changes, and objects that already exist are never
+ * proposed. Deterministic. Not thread-safe.
  */
 final class ImportPlan {
     private final List<List<Step>> rounds = new ArrayList<>();
     private DefinitionsImage image;
 
-    /** The round for the next change of the current object. */
+    /** Index of the round that receives the current entry's next change. */
     private int round;
 
     /** A change, and the object in the file that requires it. */
@@ -30,17 +31,17 @@ final class ImportPlan {
         this.image = image;
     }
 
-    /** The definitions after the changes so far. */
+    /** Returns the definitions with all changes planned so far applied. */
     DefinitionsImage image() {
         return image;
     }
 
-    /** A change may need those of earlier rounds. Within a round the order does not matter. */
+    /** Returns the steps in rounds. A step may depend on earlier rounds, but not on steps in its own round. */
     List<List<Step>> rounds() {
         return rounds;
     }
 
-    /** Plans objects that do not need each other. The reader refuses an object by throwing. */
+    /** Plans entries that are independent of each other. The reader rejects an entry by throwing. */
     void planEach(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
         int firstRound = rounds.size();
         for (ImportEntry entry : entries) {
@@ -55,7 +56,7 @@ final class ImportPlan {
         }
     }
 
-    /** As {@link #planEach}, for objects that replace others of their name: the last one counts. */
+    /** Like {@link #planEach}, but if several entries have the same identity, only the last is used. */
     void planLastWins(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
         Map<List<String>, ImportEntry> lastByIdentity = new HashMap<>();
         for (ImportEntry entry : entries) {
@@ -67,7 +68,7 @@ final class ImportPlan {
         planEach(entries, reader);
     }
 
-    /** The vhost of an object, which must exist by now. */
+    /** Returns the entry's vhost, which must already exist or be planned. */
     VhostName requireVhost(ImportEntry entry) {
         VhostName vhost = entry.vhost();
         if (image.vhost(vhost) == null) {
@@ -77,12 +78,16 @@ final class ImportPlan {
         return vhost;
     }
 
-    /** Adds the change that makes an object. If it is not possible, the object is refused. */
+    /** Adds the change that creates an object. Refuses the entry if the change cannot be applied. */
     void add(ImportEntry entry, DefinitionChange change) {
         add(entry, change, Result.CREATED, entry::refuse);
     }
 
-    /** Adds the change that makes an object. @param onRefused hears why it is not possible */
+    /**
+     * Adds the change that creates an object.
+     *
+     * @param onRefused receives the reason if the change cannot be applied
+     */
     void add(ImportEntry entry, DefinitionChange change, Consumer<String> onRefused) {
         add(entry, change, Result.CREATED, onRefused);
     }
@@ -102,7 +107,7 @@ final class ImportPlan {
         }
     }
 
-    /** Adds a change for a part of an object, such as a limit of a user. */
+    /** Adds a change to one attribute of an object, such as a user's limit. */
     void addUpdate(ImportEntry entry, DefinitionChange change) {
         add(entry, change, Result.UPDATED, entry::refuse);
     }

@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Compares the policy and the mirrors that a queue of one vhost has at the source with those that it gets here. Pure. */
+/**
+ * Compares a queue's policy and mirrors in the source cluster with those it gets in this cluster, within one vhost.
+ * Deterministic.
+ */
 final class PolicyComparison {
     private final PolicyGroup policies;
     private final PolicyGroup operatorPolicies;
@@ -28,9 +31,9 @@ final class PolicyComparison {
     private final Set<NodeName> dataNodes;
 
     /**
-     * Policies or operator policies.
+     * The source and local policies of one kind: regular or operator policies.
      *
-     * @param field where {@code /api/queues} names the one that applies
+     * @param field the field of {@code /api/queues} that names the applied policy
      */
     private record PolicyGroup(
             String label, String field, SourcePolicies source, Map<String, PolicyDefinition> local) {}
@@ -54,9 +57,10 @@ final class PolicyComparison {
     }
 
     /**
-     * What differs, why, and how to prevent it; null if nothing does.
+     * Describes the differences, their causes and how to avoid them, or returns null if there are none.
      *
-     * @param sourceQueue the queue in the source's {@code /api/queues}; a missing node if only a file is known
+     * @param sourceQueue the queue's entry in the source's {@code /api/queues}; a missing node if only a file is
+     *     available
      */
     @Nullable
     String describeDifference(QueueDefinition queue, JsonNode sourceQueue) {
@@ -88,7 +92,7 @@ final class PolicyComparison {
         return group.source.candidates(queue, sourceQueue.path(group.field).asString(""));
     }
 
-    /** Of a tie, the policy whose loss would cost most. */
+    /** Among tied policies, returns the one whose loss matters most: a mirroring policy, if there is one. */
     private static @Nullable PolicyDefinition mostSignificant(List<PolicyDefinition> candidates) {
         return candidates.stream()
                 .filter(policy -> policy.definition().containsKey(PolicyKeys.HA_MODE))
@@ -158,7 +162,10 @@ final class PolicyComparison {
                         SourcePolicies.narrowerApplyTo(localPolicy, isQuorum));
     }
 
-    /** A file does not say how many nodes its cluster had, so only named nodes and observed replicas can be missed. */
+    /**
+     * Reports replicas that the queue would lose. A file does not record its cluster's size, so only nodes named in the
+     * policy and observed replicas can be compared.
+     */
     private void addMissingReplicas(List<String> sentences, @Nullable MirroringPolicy mirroring, JsonNode sourceQueue) {
         if (mirroring == null) {
             return;
@@ -197,7 +204,9 @@ final class PolicyComparison {
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }
 
-    /** A note begins in lower case and has no full stop, because it continues a line of the report. */
+    /**
+     * Joins sentences into a note. It starts in lower case and has no full stop, because it continues a report line.
+     */
     private static String joinSentences(List<String> sentences) {
         StringBuilder text = new StringBuilder(sentences.get(0));
         sentences.stream()

@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Finds the queues of a definitions file that get another policy or fewer mirrors here than at the source, and the policies
- * that cause it. Imports and {@code migrate check} both report this. Pure.
+ * Finds the queues in a definitions file that would get a different policy or fewer mirrors than in the source cluster,
+ * and the policies responsible. Used by imports and {@code migrate check}. Deterministic.
  */
 final class PolicyReview {
     private static final String NAME = "name";
@@ -37,7 +37,7 @@ final class PolicyReview {
         this.dataNodes = dataNodes;
     }
 
-    /** @param sourceQueues the source's {@code /api/queues}; a missing node if only a file is known */
+    /** @param sourceQueues the source's {@code /api/queues} response; a missing node if only a file is available */
     Map<ImportEntry, String> notes(JsonNode sourceQueues) {
         Map<ImportEntry, String> notes = new HashMap<>();
         if (!file.hasPolicyList()) {
@@ -97,7 +97,7 @@ final class PolicyReview {
         }
     }
 
-    /** Many files have only policies, and clients declare the queues. So a policy names them, too. */
+    /** Also adds notes to the policies themselves, because many files contain no queues: clients declare them. */
     private void addPolicyNotes(
             Map<ImportEntry, String> notes,
             VhostName vhost,
@@ -120,7 +120,10 @@ final class PolicyReview {
                 addNote(notes, entry, describeWiderScope(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
     }
 
-    /** Says so if a policy applies to queues for which RabbitMQ skips it, or would take the mirrors of future ones. */
+    /**
+     * Returns a warning if the policy applies to queues for which RabbitMQ skips it, or would leave future queues
+     * without mirrors; otherwise null.
+     */
     private static @Nullable String describeWiderScope(
             ImportEntry entry,
             Map<String, PolicyDefinition> policiesByName,
@@ -154,7 +157,7 @@ final class PolicyReview {
         return sentences.isEmpty() ? null : String.join(". ", sentences);
     }
 
-    /** A mirroring policy that loses against this one wherever both match a classic queue. */
+    /** Returns the name of a mirroring policy that the given policy outranks on classic queues, or null. */
     private static @Nullable String findOutrankedMirroringPolicy(
             PolicyDefinition policy, Map<String, PolicyDefinition> policiesByName) {
         if (!PolicyMatcher.isForClassicQueues(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Plans the parameters and policies of a definitions file. One thread. */
+/** Plans the parameters and policies of a definitions file. Not thread-safe. */
 final class SettingsImportPlanner {
     private static final String VHOST_LIMITS = "vhost-limits";
     private static final String VALUE = "value";
@@ -42,7 +42,7 @@ final class SettingsImportPlanner {
         this.notes = notes;
     }
 
-    /** Policies come before queues, so that these begin with their mirrors. */
+    /** Plans parameters and policies. Policies precede queues, so that queues are created with their mirrors. */
     void planBeforeQueues() {
         plan.planLastWins(file.entries("global_parameters"), this::planGlobalParameter);
         plan.planLastWins(parameters(false), this::planParameter);
@@ -52,7 +52,7 @@ final class SettingsImportPlanner {
                 entry -> plan.add(entry, new DefinitionChange.PutPolicy(readPolicy(entry, entry.json(), false))));
     }
 
-    /** A shovel would declare a missing queue, with other arguments than those in the file. */
+    /** Plans shovels. They follow queues, because a shovel would declare a missing queue with the wrong arguments. */
     void planAfterQueues() {
         plan.planLastWins(parameters(true), this::planShovel);
     }
@@ -105,7 +105,10 @@ final class SettingsImportPlanner {
         }
     }
 
-    /** An import never gives a parameter more rights. A new one that names no author is the operator's. */
+    /**
+     * Determines a parameter's author, so that an import never widens its permissions. Returns null, meaning the
+     * operator, for a new parameter that names no author.
+     */
     private @Nullable Creator resolveAuthor(ImportEntry entry, @Nullable ParameterDefinition current) {
         if (entry.json().hasNonNull(EXTERNAL_AUTHOR)) {
             return externalAuthor(entry.json().path(EXTERNAL_AUTHOR));
@@ -133,7 +136,7 @@ final class SettingsImportPlanner {
         return list.values().stream().map(element -> element.asString("")).toList();
     }
 
-    /** The limits in a vhost count unless the file has them as a parameter, too. */
+    /** Plans the limits embedded in a vhost entry, unless the file also has them as a parameter. */
     private void planVhostLimits(ImportEntry entry) {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
@@ -158,7 +161,7 @@ final class SettingsImportPlanner {
                 ParameterResource.parseDefinition(vhost, component, name, value, null));
     }
 
-    /** Some versions write an object as a list of pairs. Other values stay as they are. */
+    /** Converts a list of pairs, which some versions export instead of an object. Other values are unchanged. */
     static JsonNode asObject(JsonNode value) {
         if (!value.isArray()
                 || !value.values().stream()

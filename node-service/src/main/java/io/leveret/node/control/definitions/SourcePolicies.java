@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The policies, or the operator policies, of one vhost as the broker that exported them applies them. RabbitMQ skips a
- * policy with a key that the queue's type does not support, and takes any of several with equal priority. Pure.
+ * Models how the source broker applies the policies, or operator policies, of one vhost. RabbitMQ skips a policy with a
+ * key that the queue's type does not support, and breaks priority ties arbitrarily. Deterministic.
  */
 final class SourcePolicies {
     /** The {@code unsupported_policies} of RabbitMQ 3.13.7. {@code PolicyComparisonIT} checks both lists against it. */
@@ -50,11 +50,11 @@ final class SourcePolicies {
     private final PolicyMatcher matcher;
     private final boolean isLeveret;
 
-    /** @param policies of several with one name, the last counts */
+    /** @param policies if several have the same name, the last one wins */
     SourcePolicies(Collection<PolicyDefinition> policies, boolean isLeveret) {
         policies.forEach(policy -> byName.put(policy.name(), policy));
         this.isLeveret = isLeveret;
-        // Without their keys, the matcher goes by pattern, apply-to and priority alone.
+        // With the keys removed, the matcher considers only pattern, apply-to and priority.
         this.matcher = new PolicyMatcher(
                 byName.values().stream()
                         .map(policy -> isLeveret ? policy : withoutKeys(policy))
@@ -67,7 +67,7 @@ final class SourcePolicies {
                 policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), Map.of());
     }
 
-    /** Reads a policy without validation: one that is refused here has still applied there. */
+    /** Parses a policy without validation, because a policy that is invalid here still applied at the source. */
     static PolicyDefinition read(VhostName vhost, String name, JsonNode json) {
         return new PolicyDefinition(
                 vhost,
@@ -78,7 +78,7 @@ final class SourcePolicies {
                 Json.toMap(json.path("definition")));
     }
 
-    /** The keys for which RabbitMQ skips a policy for this type of queue, with commas; empty if it does not. */
+    /** Returns the comma-separated keys that make RabbitMQ skip the policy for this queue type; empty if none. */
     static String unsupportedKeys(PolicyDefinition policy, boolean isQuorum) {
         return policy.definition().keySet().stream()
                 .filter((isQuorum ? UNSUPPORTED_FOR_QUORUM : UNSUPPORTED_FOR_CLASSIC)::contains)
@@ -86,7 +86,7 @@ final class SourcePolicies {
                 .collect(Collectors.joining(", "));
     }
 
-    /** The {@code apply-to} that keeps a policy away from the type of queue for which RabbitMQ skips it. */
+    /** Returns the {@code apply-to} value that excludes the queue type for which RabbitMQ skips the policy. */
     static String narrowerApplyTo(PolicyDefinition policy, boolean isQuorum) {
         boolean isUnsupportedByBoth = !unsupportedKeys(policy, !isQuorum).isEmpty();
         return (isUnsupportedByBoth ? ApplyTo.STREAMS : isQuorum ? ApplyTo.CLASSIC_QUEUES : ApplyTo.QUORUM_QUEUES)
@@ -99,9 +99,9 @@ final class SourcePolicies {
     }
 
     /**
-     * The policies of which one applies to the queue: several only in a tie.
+     * Returns the policies that may apply to the queue. There is more than one only if priorities tie.
      *
-     * @param reportedName the name of the policy that the running source reports, which settles a tie; empty if unknown
+     * @param reportedName the policy name reported by the running source, which breaks a tie; empty if unknown
      */
     List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()

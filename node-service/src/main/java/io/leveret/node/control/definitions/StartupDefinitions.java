@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The definitions that a node loads each time it starts: a file, or all files {@code *.json} of a folder as if they were
- * one. Loading adds and replaces objects, and deletes none. The exceptions have no cause, because a node that cannot start
- * prints the innermost one.
+ * The definitions that a node loads at each start, from a file or from all {@code *.json} files in a directory. Loading
+ * adds and replaces objects but never deletes any. Exceptions are thrown without a cause, because a node that fails to
+ * start prints only the root cause.
  */
 public final class StartupDefinitions {
     private static final Logger LOG = LoggerFactory.getLogger(StartupDefinitions.class);
-    /** The status with which an import stops at a limit of the node. */
+    /** HTTP status of an import that was aborted by a node limit. */
     private static final int LIMIT_REACHED_STATUS = 400;
 
     private final Path path;
@@ -37,7 +37,11 @@ public final class StartupDefinitions {
         this.definitions = definitions.skipReservedQueues();
     }
 
-    /** Reads the file or folder, and changes nothing yet. @throws IOException when it cannot be used; says why */
+    /**
+     * Reads the file or directory without applying it.
+     *
+     * @throws IOException if it is unreadable or invalid
+     */
     public static StartupDefinitions read(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             return new StartupDefinitions(path, DefinitionsFile.of(readJson(path)));
@@ -51,7 +55,7 @@ public final class StartupDefinitions {
             throw new IOException("load_definitions: " + Causes.cannotRead(path, e));
         }
         if (files.isEmpty()) {
-            // Docker mounts an empty folder in place of a file that is missing.
+            // Docker mounts an empty directory in place of a file that is missing.
             throw new IOException(
                     path
                             + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
@@ -76,19 +80,21 @@ public final class StartupDefinitions {
         throw new IOException(file + ": a definitions file must be one JSON object, as export_definitions writes it");
     }
 
-    /** Whether the definitions say who may log in. */
     public boolean hasUsers() {
         return !definitions.entries("users").isEmpty();
     }
 
-    /** The names of the vhosts. */
     public Set<String> vhostNames() {
         return definitions.entries("vhosts").stream()
                 .map(entry -> entry.optionalString("name"))
                 .collect(Collectors.toSet());
     }
 
-    /** Adds the objects, and logs the report. Blocks until they are there. @throws IOException names all refused ones */
+    /**
+     * Imports the definitions and logs the report. Blocks until they are applied.
+     *
+     * @throws IOException if the import fails; the message lists all invalid objects
+     */
     public void load(ControlContext context) throws IOException {
         try {
             DefinitionsImport plannedImport = DefinitionsImport.plan(context, definitions, null);
@@ -101,7 +107,7 @@ public final class StartupDefinitions {
             if (e.status() != LIMIT_REACHED_STATUS) {
                 throw new IOException(path + ": " + e.reason());
             }
-            // Only a node that runs lets an operator make room.
+            // Start anyway: an operator can only free capacity on a running node.
             LOG.error("import of definitions from {} is incomplete: {}", path, e.reason());
         }
         if (!hasUsers()) {

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Plans the queues, exchanges and bindings of a definitions file. One thread. */
+/** Plans the queues, exchanges and bindings of a definitions file. Not thread-safe. */
 final class TopologyImportPlanner {
     private static final String QUEUE_TYPE = "x-queue-type";
 
@@ -58,7 +58,10 @@ final class TopologyImportPlanner {
         ImportNotes.checkQueueArguments(entry, queue);
     }
 
-    /** The type is that of the argument, else that of the member {@code type}, else the default one of the vhost. */
+    /**
+     * Parses a queue. Its type comes from the argument, else from the {@code type} field, else from the vhost's
+     * default.
+     */
     private QueueDefinition queueDefinition(ImportEntry entry) {
         QueueName name = new QueueName(plan.requireVhost(entry), entry.requiredString("name"));
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
@@ -104,7 +107,10 @@ final class TopologyImportPlanner {
         planDeclaration(entry, new DefinitionChange.DeclareExchange(exchange), exists);
     }
 
-    /** An existing object with other properties stays as it is, because replacing it could delete messages. */
+    /**
+     * Plans a declaration. An existing object with different properties is kept, because replacing it could delete
+     * messages.
+     */
     private void planDeclaration(ImportEntry entry, DefinitionChange change, boolean exists) {
         plan.add(
                 entry,

@@ -1,4 +1,4 @@
-/** The export and import of definitions. */
+/** Export and import of definitions. */
 @NullMarked
 package io.leveret.node.control.definitions;
 

@@ -16,13 +16,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for stages on the threads of the HTTP server, and converts their failures to refusals. */
+/** Blocks an HTTP server thread until a stage completes, and maps failures to HTTP errors. */
 public final class Await {
     private static final long TIMEOUT_SECONDS = 25;
 
     private Await() {}
 
-    /** The result of a request that changes nothing, or whose outcome may be lost. */
+    /** Waits for the result of a read-only operation, or of one whose outcome need not be checked. */
     public static <T> T result(CompletionStage<T> stage) {
         try {
             return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -36,12 +36,11 @@ public final class Await {
         }
     }
 
-    /** The outcome of a change. A refused change throws. */
+    /** Waits for the outcome of a change, and throws if the change was refused. */
     public static Outcome outcome(CompletionStage<Outcome> stage) {
         return throwIfRefused(result(stage));
     }
 
-    /** Returns the outcome unless it is a refusal, which throws. */
     static Outcome throwIfRefused(Outcome outcome) {
         if (outcome.isRefused()) {
             throw toApiException(outcome.requireRefusal());

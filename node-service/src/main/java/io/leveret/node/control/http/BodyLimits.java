@@ -9,16 +9,16 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /**
- * Refuses JSON that no resource can take, before it becomes a tree: numbers, names and depths that AMQP cannot express, and more
- * values than the heap has room for. Pure.
+ * Validates a JSON body before it is parsed into a tree. Rejects numbers, names and nesting depths that AMQP cannot
+ * represent, and bodies too large for the heap. Deterministic.
  */
 final class BodyLimits {
-    /** An import takes about 100 bytes for each token of its file. */
+    /** An import uses about 100 bytes of heap per JSON token. */
     private static final int HEAP_BYTES_PER_TOKEN = 100;
 
     private BodyLimits() {}
 
-    /** @param isDefinitions whether the body is a definitions file, which has the arguments of objects further down */
+    /** @param isDefinitions whether the body is a definitions file, in which arguments are nested more deeply */
     static void check(byte[] body, boolean isDefinitions, long heapBytes) {
         int maxDepth = isDefinitions ? LenientJson.DEPTH_MAX : FieldTableCodec.MAX_DEPTH;
         long tokens = 0;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An exception that is answered with an HTTP error. */
+/** An exception that the control API turns into an HTTP error response. */
 public final class ControlApiException extends RuntimeException {
     private final int status;
     private final String error;
@@ -24,7 +24,7 @@ public final class ControlApiException extends RuntimeException {
         this.reason = reason;
     }
 
-    /** Clients know this reason as a list of words. */
+    /** Creates a 400 error whose reason is a list, for cases in which clients expect that format. */
     public static ControlApiException badRequest(List<String> reasons) {
         return new ControlApiException(400, "bad_request", reasons);
     }
@@ -33,7 +33,7 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(400, "bad_request", reason);
     }
 
-    /** The object in the path does not exist. */
+    /** Creates the 404 error for an object that is named in the path but does not exist. */
     public static ControlApiException notFound() {
         return new ControlApiException(404, "Object Not Found", "Not Found");
     }
@@ -50,7 +50,7 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(401, "not_authorised", "Login failed");
     }
 
-    /** Not 503, because another node would hardly do better, and this one is healthy. */
+    /** Maps an auth backend outage to 502. Not 503, because this node is healthy and another would fail too. */
     static ControlApiException of(BackendUnavailableException outage) {
         return new ControlApiException(502, "auth_backend_unavailable", String.valueOf(outage.getMessage()));
     }
@@ -63,7 +63,7 @@ public final class ControlApiException extends RuntimeException {
         return accessRefusal.isPassive() ? badRequest(String.valueOf(accessRefusal.getMessage())) : accessRefused();
     }
 
-    /** The refusal that an exception of a handler stands for; null for a fault of ours. */
+    /** Maps an exception thrown by a handler to an HTTP error, or returns null if it is an internal error. */
     public static @Nullable ControlApiException fromException(RuntimeException thrown) {
         if (thrown instanceof ControlApiException refusal) {
             return refusal;
@@ -72,16 +72,16 @@ public final class ControlApiException extends RuntimeException {
         } else if (thrown instanceof BackendUnavailableException outage) {
             return of(outage);
         }
-        // Names and definitions refuse wrong values in this way, with a sentence for the user.
+        // Names and definitions reject invalid values with this exception, and its message is meant for users.
         return thrown instanceof IllegalArgumentException ? badRequest(String.valueOf(thrown.getMessage())) : null;
     }
 
-    /** Nothing was changed, so the client may ask another node. */
+    /** Creates a 503 error: nothing was changed, so the client may retry on another node. */
     public static ControlApiException unavailable(String reason) {
         return new ControlApiException(503, "unavailable", reason);
     }
 
-    /** The change was started, and its outcome is unknown. */
+    /** Creates a 504 error: the change was started, but its outcome is unknown. */
     public static ControlApiException unknownOutcome(String reason) {
         return new ControlApiException(504, "unknown_outcome", reason);
     }
@@ -98,7 +98,7 @@ public final class ControlApiException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** The body of the answer. {@code reason} is a sentence, or a list where clients expect one. */
+    /** Returns the response body. {@code reason} is a string, or a list where clients expect one. */
     public Map<String, Object> body() {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("error", error);

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A request with a valid signature.
+ * A control API request whose signature has been verified.
  *
- * @param pathParams the values of the route's variables in the path, decoded
- * @param login the user who sends the request; null for the operator, who may do everything
- * @param memory what the request may take for its answer
+ * @param pathParams the decoded values of the route's path variables
+ * @param login the calling user; null for the operator, who has full access
+ * @param memory the memory reservation for this request and its response
  */
 public record ControlRequest(
         String method,
@@ -25,12 +25,12 @@ public record ControlRequest(
         RequestMemory memory) {
     private static final String OPERATOR = "rmq-cli";
 
-    /** Who makes the change, as events name it. */
+    /** Returns the user name under which a change is recorded in events. */
     public String author() {
         return login == null ? OPERATOR : login.user().value();
     }
 
-    /** The user who sends the request, if internal permissions count for that one. */
+    /** Returns the calling user if internal permissions apply to that user, otherwise null. */
     public @Nullable UserName permissionHolder() {
         return login != null && login.hasInternalPermissions() ? login.user() : null;
     }
@@ -39,7 +39,7 @@ public record ControlRequest(
         return Objects.requireNonNull(pathParams.get(variable), () -> "the route has no {" + variable + "}");
     }
 
-    /** The vhost in the path. An invalid name is answered like an unknown one. */
+    /** Returns the vhost in the path. An invalid name causes a 404, like an unknown one. */
     public VhostName vhost() {
         try {
             return new VhostName(pathParam("vhost"));
@@ -52,13 +52,13 @@ public record ControlRequest(
         return "true".equals(query.get(name));
     }
 
-    /** The number of the page in the query, from 1. */
+    /** Returns the 1-based page number from the query string. */
     public int page() {
         String page = query.getOrDefault("page", "");
         return page.matches("[1-9][0-9]{0,8}") ? Integer.parseInt(page) : 1;
     }
 
-    /** The body as a JSON object. An empty body counts as an empty object. */
+    /** Parses the body as a JSON object. An empty body counts as an empty object. */
     public JsonNode json() {
         JsonNode json = Json.parse(body);
         if (!json.isObject()) {
@@ -67,12 +67,12 @@ public record ControlRequest(
         return json;
     }
 
-    /** The body as a record. */
+    /** Deserialises the body into the given type. */
     public <T> T json(Class<T> type) {
         return Json.convert(json(), type);
     }
 
-    /** A member of the body. The request is refused when it is missing. */
+    /** Returns a field of the body, and rejects the request if the field is missing. */
     public JsonNode requiredField(String field) {
         JsonNode value = json().path(field);
         if (value.isMissingNode()) {

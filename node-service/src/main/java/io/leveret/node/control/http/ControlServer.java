@@ -12,9 +12,9 @@ import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
 
-/** The HTTP server on the control port: the control API, and the probes for balancers and orchestrators. */
+/** The HTTP server on the control port. Serves the control API and the health probes. */
 public final class ControlServer implements AutoCloseable {
-    /** These come out of the file descriptors that the AMQP server leaves free. */
+    /** Connection limit. It must fit into the file descriptors that the AMQP server leaves free. */
     private static final int MAX_SOCKETS = 400;
 
     private static final int MAX_HEADER_BYTES = AuthenticatedUser.External.TICKET_MAX + (8 << 10);
@@ -22,11 +22,11 @@ public final class ControlServer implements AutoCloseable {
     private final WebServer server;
 
     /**
-     * Opens the port.
+     * Starts the server.
      *
      * @param api see {@code ControlApi.servlet}
-     * @param readinessCheck whether clients can be served; any thread
-     * @throws ListenException when the port is taken
+     * @param readinessCheck whether the node can serve clients; may be called from any thread
+     * @throws ListenException if the port is in use
      */
     public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier readinessCheck) {
         if (address.isUnresolved()) {
@@ -55,7 +55,6 @@ public final class ControlServer implements AutoCloseable {
         }
     }
 
-    /** The port that was opened. */
     public int port() {
         return server.getPort();
     }

@@ -36,11 +36,11 @@ public final class ControlServlet extends HttpServlet {
     /** The definitions of a large cluster take a few megabytes. */
     private static final int MAX_BODY_BYTES = 64 << 20;
 
-    /** Logins and questions are answered also while a large import has all memory for bodies. */
+    /** Bodies up to this size need no reservation, so logins and queries still work during a large import. */
     private static final int SMALL_BODY_BYTES = 4 << 10;
 
     private static final int UNAUTHORIZED = 401;
-    /** Clients of an earlier version send no digest of the body, which must be read to check the signature. */
+    /** Body limit for older clients, which send no digest, so the body must be read before the signature check. */
     private static final int MAX_UNVERIFIED_BYTES = 64 << 10;
 
     private final transient RequestGuard guard;
@@ -64,13 +64,14 @@ public final class ControlServlet extends HttpServlet {
         }
     }
 
-    @SuppressWarnings("IllegalCatch") // an executor edge: a fault of ours answers 500 and harms no other request
+    @SuppressWarnings("IllegalCatch") // executor boundary: an internal error returns 500 and affects no other request
     private HandlerResponse handleAndMapErrors(HttpServletRequest request, RequestMemory requestMemory)
             throws IOException {
         try {
             return dispatch(request, requestMemory);
         } catch (ControlApiException e) {
-            if (e.status() != UNAUTHORIZED) { // a client that still sends would not see the answer
+            if (e.status()
+                    != UNAUTHORIZED) { // drain the body, or a client that is still sending would miss the response
                 request.getInputStream().transferTo(OutputStream.nullOutputStream());
             }
             return new HandlerResponse(
@@ -128,7 +129,7 @@ public final class ControlServlet extends HttpServlet {
         return match.handler().handle(controlRequest);
     }
 
-    /** Reads the body, for which the signature holds if it has this digest. */
+    /** Reads the body and verifies it against the signed digest. */
     private static byte[] readBody(HttpServletRequest request, String digest, RequestMemory requestMemory)
             throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
@@ -164,7 +165,7 @@ public final class ControlServlet extends HttpServlet {
         return header.isEmpty() ? null : tickets.decodeCaller(percentDecode(header));
     }
 
-    /** The segments after {@code /control}, decoded once. */
+    /** Returns the path segments after {@code /control}, each percent-decoded once. */
     private static List<String> segments(String uri) {
         List<String> segments = new ArrayList<>();
         String[] raw = uri.split("/", -1);

@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS for the control API.
+ * TLS settings of the control API.
  *
- * @param material null if this node offers none
- * @param isRequired whether this node refuses to call a node that offers none
+ * @param material null if this node does not offer TLS
+ * @param isRequired whether this node refuses to call nodes that do not offer TLS
  */
 public record ControlTls(@Nullable TlsMaterial material, boolean isRequired) {
     public static final ControlTls NONE = new ControlTls(null, false);

@@ -4,9 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a request.
+ * The response returned by a route handler.
  *
- * @param body an object that is written as JSON; null for no body
+ * @param body the object to serialise as JSON, or null for no body
  */
 public record HandlerResponse(int status, @Nullable Object body, Map<String, String> headers) {
     private static final HandlerResponse CREATED = new HandlerResponse(201, null, Map.of());
@@ -16,7 +16,6 @@ public record HandlerResponse(int status, @Nullable Object body, Map<String, Str
         return new HandlerResponse(200, body, Map.of());
     }
 
-    /** The answer after a successful change or deletion. */
     public static HandlerResponse noContent() {
         return NO_CONTENT;
     }

@@ -50,7 +50,7 @@ public final class Json {
         }
     }
 
-    /** Writes while it converts: lists may be long. */
+    /** Streams the JSON to the output instead of buffering it, because lists may be long. */
     static void write(Object body, OutputStream out) throws IOException {
         try {
             MAPPER.writeValue(out, body);
@@ -68,7 +68,7 @@ public final class Json {
         return MAPPER.writeValueAsBytes(body);
     }
 
-    /** The value in the types of definitions: String, Long, Double, Boolean, List, Map. */
+    /** Converts JSON to the value types used in definitions: String, Long, Double, Boolean, List and Map. */
     public static @Nullable Object toValue(JsonNode json) {
         if (json.isString()) {
             return json.stringValue();
@@ -90,7 +90,7 @@ public final class Json {
         return json.isObject() ? toMap(json) : null;
     }
 
-    /** The members of an object, in their order; empty when the value is not an object. */
+    /** Converts a JSON object to an ordered map, which is empty if the value is not an object. */
     @SuppressWarnings("NullAway")
     public // a JSON null is a valid value here, and validators refuse it where necessary
     static Map<String, Object> toMap(JsonNode json) {
@@ -99,7 +99,7 @@ public final class Json {
         return Collections.unmodifiableMap(map);
     }
 
-    /** A binary value of a field table, as RabbitMQ shows it. */
+    /** Formats a binary field table value as RabbitMQ does. */
     public static String formatBinary(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8

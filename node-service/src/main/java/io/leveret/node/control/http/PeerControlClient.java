@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Sends requests to the control APIs of the other nodes. Any thread. */
+/** Sends requests to the control APIs of the other nodes. Thread-safe. */
 public final class PeerControlClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The timeline has a forwarded request from the node that got it first. */
+    /** Marks a request as forwarded, because the node that first received it records it in the timeline. */
     private static final Map<String, String> VIA_NODE_HEADER =
             Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
 
@@ -46,7 +46,7 @@ public final class PeerControlClient {
         this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
     }
 
-    /** The answer of another node. @param isTls whether it came over TLS */
+    /** A response from another node. {@code isTls} is true if it was received over TLS. */
     public record PeerControlResponse(int status, byte[] body, boolean isTls) {}
 
     /** @param path the encoded path after {@code /control}, with its query */
@@ -60,7 +60,7 @@ public final class PeerControlClient {
         return send(node.value(), address.control(), method, path, body);
     }
 
-    /** @param address as host:port */
+    /** @param address the node's control address, as host:port */
     public CompletionStage<PeerControlResponse> request(String address, String method, String path, byte[] body) {
         return send(address, address, method, path, body);
     }
@@ -79,7 +79,10 @@ public final class PeerControlClient {
                         thrown -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(thrown))));
     }
 
-    /** Adds the target to a network failure. A {@link ConnectException} stays one, because it proves that nothing was sent. */
+    /**
+     * Adds the target to the message of a network failure. Preserves {@link ConnectException}, which proves that
+     * nothing was sent.
+     */
     private Throwable withTarget(String target, Throwable cause) {
         if (!(cause instanceof IOException)) {
             return cause;

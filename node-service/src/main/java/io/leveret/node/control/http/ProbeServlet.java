@@ -6,7 +6,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
-/** Answers probes without asking for the secret. Paths and answers are those of Spring's actuator, which the admin has. */
+/** Serves unauthenticated health probes, with the same paths and responses as Spring Actuator in the admin. */
 final class ProbeServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 

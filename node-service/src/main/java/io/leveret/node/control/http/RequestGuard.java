@@ -9,15 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Accepts requests that are signed with the cluster's secret, recent, for this process, and not repeated. Nonces are remembered for twice
- * the allowed clock difference. After that a repeated request is refused because of its age. The lock is held only for
- * one lookup in a map. Any thread.
+ * Accepts only requests that are signed with the cluster secret, recent, addressed to this process, and not replayed.
+ * Nonces are kept for twice the allowed clock skew; after that, a replay is rejected as too old. The lock is held only
+ * for one map lookup. Thread-safe.
  */
 public final class RequestGuard {
-    /**
-     * Maximum number of remembered requests. Normal clients send fewer within two minutes. Further requests are
-     * refused.
-     */
+    /** Maximum number of stored nonces; further requests are refused. Normal clients send fewer in two minutes. */
     private static final int MAX_NONCES = 200_000;
 
     private static final int MIN_NONCE_LENGTH = 16;
@@ -29,7 +26,7 @@ public final class RequestGuard {
     private final ControlTls tls;
     private final Map<String, Long> seenNonces = new LinkedHashMap<>();
 
-    /** @param receiverId a random name for this process, without a dot */
+    /** @param receiverId a random id for this process, which must not contain a dot */
     public RequestGuard(ControlSignature signature, NodeClock clock, String receiverId, ControlTls tls) {
         this.receiverId = receiverId;
         this.tls = tls;
@@ -38,9 +35,9 @@ public final class RequestGuard {
     }
 
     /**
-     * Throws a refusal unless the request is signed, recent and new.
+     * Rejects the request unless it is signed, recent and not a replay.
      *
-     * @param digest of the body, which the caller has yet to read and compare
+     * @param digest the claimed digest of the body, which the caller must still verify
      */
     void check(ControlSignature.Request request, String digest, String requestSignature) {
         long now = clock.currentTimeMillis();
@@ -64,12 +61,15 @@ public final class RequestGuard {
         }
     }
 
-    /** The name of this process, which every answer must have. */
+    /** Returns the id of this process, which must be included in every response. */
     String receiverId() {
         return receiverId;
     }
 
-    /** The headers for a misdirected request. Its signature was right, so a stranger gets no voucher. */
+    /**
+     * Returns the response headers that vouch for this node's TLS certificates. They are sent only for a misdirected
+     * request, whose signature was valid, so unauthenticated callers never get them.
+     */
     Map<String, String> voucherHeaders(String nonce) {
         List<String> vouchers = tls.certificates().stream()
                 .map(each -> signature.vouch(nonce, each))

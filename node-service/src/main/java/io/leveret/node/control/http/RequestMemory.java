@@ -2,14 +2,14 @@ package io.leveret.node.control.http;
 
 import io.leveret.node.runtime.MessagePool;
 
-/** The memory for the body of one request and its response. The request reserves it before the bytes are read. Any thread. */
+/** The memory reservation for one request's body and response, taken before the bytes are read. Thread-safe. */
 public record RequestMemory(MessagePool.Share share) {
-    /** A body is also there as JSON, as text and as an answer. */
+    /** Accounts for the copies of a body: raw bytes, JSON tree, strings and response. */
     private static final int COPIES_PER_BODY = 4;
 
     /**
-     * Reserves memory for so many bytes. False when other requests take too much, or this one has ended. A single request
-     * may exceed the limit, or it would never be answered.
+     * Reserves memory for the given number of bytes. Returns false if other requests use too much, or this request has
+     * ended. A single request may exceed the limit, because it could otherwise never be served.
      */
     public boolean tryReserve(long bytes) {
         return share.acquireOrRefuse(bytes * COPIES_PER_BODY, true);

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The handlers by method and path. Built once, then read by any thread. */
+/** Maps HTTP methods and paths to handlers. Built once, and then safe to read from any thread. */
 public final class Routes {
 
     private final List<Route> routes = new ArrayList<>();
 
-    /** Answers a request. It may block, because it does not run on an event loop. */
+    /** Handles a request. It may block, because it does not run on an event loop. */
     @FunctionalInterface
     public interface Handler {
         HandlerResponse handle(ControlRequest request);
@@ -21,7 +21,6 @@ public final class Routes {
     /** The handler for a path, with the values of the path's variables. */
     public record Match(Handler handler, Map<String, String> pathParams) {}
 
-    /** A row of the table. */
     private record Route(String method, List<String> pattern, Handler handler) {
         String name() {
             return method + " " + String.join("/", pattern);
@@ -51,7 +50,7 @@ public final class Routes {
         return this;
     }
 
-    /** Adds a route that refuses every user, and serves only the command line. */
+    /** Adds a route that only the operator's CLI may call. Requests on behalf of a user are refused. */
     public Routes addForOperator(String method, String path, Handler handler) {
         return add(method, path, request -> {
             if (request.login() != null) {
@@ -61,7 +60,9 @@ public final class Routes {
         });
     }
 
-    /** The same routes, each with the handler that the function makes of its {@linkplain #names name} and its handler. */
+    /**
+     * Returns a copy with each handler replaced by the wrapper's result for its {@linkplain #names name} and handler.
+     */
     public Routes wrapHandlers(BiFunction<String, Handler, Handler> wrapper) {
         Routes wrapped = new Routes();
         routes.forEach(route -> wrapped.routes.add(
@@ -75,10 +76,10 @@ public final class Routes {
     }
 
     /**
-     * The handler for a request.
+     * Finds the handler for a request.
      *
-     * @param path decoded segments
-     * @throws ControlApiException when the path does not exist, or not for this method
+     * @param path the decoded path segments
+     * @throws ControlApiException if no route matches the path, or none for this method
      */
     public Match find(String method, List<String> path) {
         boolean pathExists = false;

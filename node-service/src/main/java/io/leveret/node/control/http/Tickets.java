@@ -19,20 +19,21 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a login between the admin and the nodes. An internal user travels as its name. Any other login becomes a ticket,
- * which is encrypted with the cluster's secret. It is longer than any name, so no release takes it for one. Any thread.
+ * Encodes a login for transport between the admin and the nodes. An internal user is sent as its name. Any other login
+ * is sent as a ticket, encrypted with the cluster secret. A ticket is longer than any user name, so no release can
+ * mistake it for one. Thread-safe.
  */
 public final class Tickets {
     private static final String MAC_ALGORITHM = "HmacSHA256";
     private static final int SALT_BYTES = 24;
     private static final int TAG_BITS = 128;
-    /** Shorter content is padded, which also hides the length of a password. */
+    /** Content is padded to a multiple of this size, which also hides the length of a password. */
     private static final int BLOCK_BYTES = 256;
 
     private final SecretKeySpec secret;
     private final Randomness randomness;
 
-    /** @param password with which the login can be checked again; null if there is no need */
+    /** @param password used to revalidate the login; null if not needed */
     public record Ticket(Login login, @Nullable String password) {
         @Override
         public String toString() {
@@ -54,12 +55,12 @@ public final class Tickets {
         this.randomness = randomness;
     }
 
-    /** The text that stands for the login in a request to another node. */
+    /** Encodes the login as a user name or ticket, for a request to another node. */
     public String encodeCaller(Login login) {
         return login.isInternal() ? login.user().value() : encrypt(new Ticket(login, null));
     }
 
-    /** Reads a name or a ticket. */
+    /** Decodes a user name or ticket. */
     public Login decodeCaller(String caller) {
         return ShortString.fits(caller)
                 ? new Login(new UserName(caller))
@@ -96,7 +97,7 @@ public final class Tickets {
         return encoded;
     }
 
-    /** Refuses the request if the ticket is not of this cluster. */
+    /** Decrypts a ticket, and rejects the request if this cluster did not issue it. */
     public Ticket decrypt(String encoded) {
         try {
             byte[] encrypted = Base64.getUrlDecoder().decode(encoded);
@@ -113,7 +114,7 @@ public final class Tickets {
         }
     }
 
-    /** Each ticket has a key of its own, so a constant IV is safe for any number of them. */
+    /** Creates the cipher. Each ticket has its own key, derived from the salt, so a constant IV is safe. */
     private Cipher cipher(int mode, byte[] salt) throws GeneralSecurityException {
         Mac mac = Mac.getInstance(MAC_ALGORITHM);
         mac.init(secret);

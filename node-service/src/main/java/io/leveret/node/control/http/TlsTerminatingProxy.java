@@ -25,13 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the control port speak TLS and plain HTTP, because balancers' probes and the last release know only the latter.
- * Tomcat speaks one of them on a port, so this terminates TLS and relays to a {@link ControlServer} on loopback, which also
- * ends idle connections. It has an event loop of its own. Bound: {@link #MAX_SOCKETS} connections, each with one write buffer.
+ * Serves both TLS and plain HTTP on the control port, because load balancer probes and the previous release support
+ * only plain HTTP. Tomcat cannot serve both on one port, so this proxy terminates TLS and relays to a
+ * {@link ControlServer} on loopback, which also closes idle connections. Runs on its own event loop. Bound:
+ * {@link #MAX_SOCKETS} connections, each with one write buffer.
  */
 public final class TlsTerminatingProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TlsTerminatingProxy.class);
-    /** Each takes three file descriptors. */
+    /** Connection limit. Each connection uses three file descriptors. */
     private static final int MAX_SOCKETS = 250;
 
     private static final int TLS_HANDSHAKE_RECORD_TYPE = 22;
@@ -41,7 +42,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
     private final EventLoops loop;
     private int connectionCount;
 
-    /** @throws IllegalStateException when the port is taken */
+    /** @throws IllegalStateException if the port is in use */
     public TlsTerminatingProxy(
             InetSocketAddress address, InetSocketAddress backendAddress, TlsMaterial tls, FaultHandler faultHandler) {
         this.backendAddress = backendAddress;
@@ -68,7 +69,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
 
     private void onAccepted(Channel client) {
         Channel listener = client.parent();
-        // Further clients wait in the kernel.
+        // At the limit, further clients wait in the kernel's accept queue.
         listener.config().setAutoRead(++connectionCount < MAX_SOCKETS);
         client.closeFuture().addListener(closed -> listener.config().setAutoRead(--connectionCount < MAX_SOCKETS));
         ChannelFuture backendConnect = new Bootstrap()
@@ -100,7 +101,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
         }
     }
 
-    /** Passes what one socket reads to the other, no faster than that takes it. */
+    /** Forwards the bytes read from one channel to the other, with backpressure. */
     private static final class Relay extends ChannelInboundHandlerAdapter {
         private final Channel peer;
 

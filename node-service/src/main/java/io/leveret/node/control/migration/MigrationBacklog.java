@@ -10,17 +10,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is still at the cluster that is left: the other one, or this one on the way back.
+ * The queues and clients that remain in the cluster being migrated from: the remote one, or this one when migrating
+ * back.
  *
- * @param queues all its queues that do not end with their client
+ * @param queues all its non-exclusive queues
  */
 record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients) {
     private static final int MAX_LISTED_QUEUES = 5;
 
     /**
-     * @param messages null when unknown
-     * @param perSecond how their number changes; 0 when unknown
-     * @param unknownReason why it is unknown
+     * @param messages the queue's length, or null if unknown
+     * @param perSecond the rate of change of the length; 0 if unknown
+     * @param unknownReason the reason why the length is unknown
      */
     record QueueBacklog(
             String vhost,
@@ -33,7 +34,7 @@ record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients
         }
     }
 
-    /** Why the cluster cannot be stopped yet; null if it can. */
+    /** Returns the reason why the cluster cannot be stopped yet, or null if it can. */
     static @Nullable String blockingReason(List<MovingQueue> queues, int clientCount) {
         List<String> reasons = new ArrayList<>();
         List<MovingQueue> nonEmptyQueues = queues.stream()

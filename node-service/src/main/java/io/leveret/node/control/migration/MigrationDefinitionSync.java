@@ -22,21 +22,24 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Copies definitions that appear during a migration, in its direction. One node does it. One thread at a time; blocks. */
+/**
+ * Copies definitions that are created during a migration, in the direction of the migration. Runs on one node only. Not
+ * thread-safe; blocks the calling thread.
+ */
 public final class MigrationDefinitionSync {
     private static final String DEFINITIONS_PATH = "/api/definitions";
     private static final int MAX_ERRORS_PER_KIND = 20;
 
     private final ControlContext context;
     private DefinitionChangeFilter changeFilter = new DefinitionChangeFilter(List.of());
-    /** Tells one migration, and each of its directions, from another. */
+    /** Identifies the migration and direction being synchronised, to detect when either changes. */
     private List<Object> currentKey = List.of();
 
     public MigrationDefinitionSync(ControlContext context) {
         this.context = context;
     }
 
-    /** @return what could not follow, one sentence each */
+    /** Runs one synchronisation, and returns an error message for each definition that could not be copied. */
     public List<String> sync() {
         ClusterImage image = context.store().cluster();
         Migration migration = image.definitions().internal().migration();
@@ -50,7 +53,7 @@ public final class MigrationDefinitionSync {
         List<Object> key = List.of(migration.startedAtMillis(), migration.isReverse());
         if (!key.equals(currentKey)) {
             currentKey = key;
-            // Users and policies of this cluster could open the old one up, or change its queues.
+            // Copy back only topology: users and policies could weaken the old cluster's security or alter its queues.
             changeFilter = new DefinitionChangeFilter(
                     migration.isReverse() ? DefinitionChangeFilter.TOPOLOGY_KINDS : DefinitionChangeFilter.ALL_KINDS);
         }
@@ -85,7 +88,7 @@ public final class MigrationDefinitionSync {
         JsonNode sourceDefinitions = migration.isReverse() ? localDefinitions : remoteDefinitions;
         ObjectNode toCopy = changeFilter.selectChanges(
                 sourceDefinitions, migration.isReverse() ? remoteDefinitions : localDefinitions);
-        // The read may have taken long, and nothing may be added after the end.
+        // The read may have been slow, and nothing may be added once the migration has ended or reversed.
         Migration currentMigration = context.store().image().internal().migration();
         if (currentMigration == null || currentMigration.isReverse() != migration.isReverse()) {
             return List.of();
@@ -101,7 +104,7 @@ public final class MigrationDefinitionSync {
         return describeOmitted(toCopy, omitted);
     }
 
-    /** RabbitMQ ends an import at its first fault, so each object goes alone. */
+    /** Imports objects into the remote cluster one at a time, because RabbitMQ aborts an import at the first error. */
     private static Map<JsonNode, String> importRemotely(SourceClusterApi remoteApi, ObjectNode toCopy) {
         Map<JsonNode, String> omitted = new IdentityHashMap<>();
         for (String kind : DefinitionChangeFilter.TOPOLOGY_KINDS) {

@@ -20,19 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proves that the cluster that is left is empty. A broker does not count the messages that a bridge holds, so the last
- * count is taken while all bridges are closed. One thread, which it blocks.
+ * Verifies that the cluster being migrated from is empty. A broker does not count the messages held by a bridge, so the
+ * final count is taken with all bridges closed. Not thread-safe; blocks the calling thread.
  */
 final class MigrationDrainCheck {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDrainCheck.class);
     private static final String SUSPENSION_PATH = "node/migration/suspension";
     private static final String SYNC_PATH = "node/migration/follow";
-    /** The bridges start again by themselves if the node that asked has failed. */
+    /** Bridges resume automatically after this time, in case the requesting node has failed. */
     private static final Duration MAX_SUSPENSION = Duration.ofMinutes(2);
 
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(12);
     private static final long POLL_INTERVAL_MILLIS = 100;
-    /** The other broker lists a closed connection for a moment. */
+    /** Allows several counts, because the remote broker briefly keeps listing a closed connection. */
     private static final int MAX_COUNT_ATTEMPTS = 4;
 
     private final ResourceContext resources;
@@ -83,7 +83,7 @@ final class MigrationDrainCheck {
         }
     }
 
-    /** Why the cluster that is left cannot be stopped; null if this view shows no reason. */
+    /** Returns the reason why the old cluster cannot be stopped yet, or null if the view shows none. */
     static @Nullable String blockingReason(MigrationView view, boolean ignoreClients) {
         return view.error() != null
                 ? "whether anything is left is unknown: " + view.error()
@@ -92,13 +92,13 @@ final class MigrationDrainCheck {
     }
 
     /**
-     * Runs the end if nothing is left, and refuses otherwise.
+     * Runs the given action if no messages or clients remain, and rejects the request otherwise.
      *
-     * @param finishAction gets the last view
+     * @param finishAction receives the final view
      */
     HandlerResponse finishIfEmpty(
             Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> finishAction) {
-        // While messages are left the bridges stay open, because a requeue counts against a delivery limit.
+        // Check before closing the bridges, because the resulting requeue counts against delivery limits.
         rejectIfBlocked(blockingReason(status.view(migration, false), ignoreClients));
         List<NodeName> otherNodes = resources.cluster().otherLiveNodes();
         syncDefinitions();
@@ -119,7 +119,10 @@ final class MigrationDrainCheck {
         }
     }
 
-    /** The queues are asked in turn, so one count can miss a message that is dead-lettered from one to another. */
+    /**
+     * Waits for two consecutive empty counts. Queues are counted one by one, so a single pass can miss a message that
+     * is being dead-lettered.
+     */
     private MigrationView confirmEmpty(Migration migration, boolean ignoreClients) {
         boolean wasEmpty = false;
         for (int attempt = 1; ; attempt++) {

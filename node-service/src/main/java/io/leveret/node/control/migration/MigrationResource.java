@@ -50,7 +50,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Moves a running RabbitMQ cluster to this one: {@code leveretctl migrate}. */
+/** Routes behind {@code leveretctl migrate}, which migrates a running RabbitMQ cluster to this one. */
 public final class MigrationResource {
     private static final String PARAMETERS = "parameters";
     private static final String TEST_BODY = "a test of the migration";
@@ -79,7 +79,7 @@ public final class MigrationResource {
                 .add("DELETE", "migration", request -> finish(request, status, drainCheck));
     }
 
-    /** What the other cluster has. Queues and listeners are missing nodes if it was not asked. */
+    /** Data read from the source cluster. Queues and listeners are missing nodes if only a file was given. */
     private record SourceSnapshot(
             JsonNode definitions, JsonNode queues, JsonNode listeners, List<MigrationFinding> loginFindings) {
         static SourceSnapshot ofFile(JsonNode file) {
@@ -123,7 +123,7 @@ public final class MigrationResource {
 
     /**
      * @param image the definitions of this cluster before the migration
-     * @param errors of an import that was made, besides those that its plan shows
+     * @param errors the errors of an import that has already run, in addition to those in its plan
      */
     private MigrationReport report(
             SourceSnapshot snapshot,
@@ -155,7 +155,7 @@ public final class MigrationResource {
         return DefinitionsImport.plan(resources.context(), DefinitionsFile.of(file), null);
     }
 
-    /** Null if a queue lacks the figure, as all do when statistics are off. */
+    /** Sums a field over all queues. Returns null if any queue lacks it, as when statistics are disabled. */
     private static @Nullable Long sum(JsonNode queues, String field) {
         List<JsonNode> values =
                 queues.values().stream().map(element -> element.path(field)).toList();
@@ -186,7 +186,7 @@ public final class MigrationResource {
         return migration;
     }
 
-    /** The links go on with the rights of the request's user. */
+    /** Stores the migration. Its links then run with the permissions of the calling user. */
     private void saveMigration(ControlRequest request, Migration migration) {
         resources.submit(new DefinitionChange.SetMigration(
                 migration.withAuthor(resources.creator(request, permissions -> List.of()))));
@@ -211,7 +211,7 @@ public final class MigrationResource {
             List<String> brokers = brokerAddresses(request, sourceApi);
             if (brokers.stream()
                     .anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0 || each.contains("?"))) {
-                // A release that lacks this flag stops at an underscore in a host name, and misreads a query.
+                // Releases without this flag fail on an underscore in a host name, and misparse a query string.
                 resources.requireFeature(Feature.DISK_RECOVERY);
             }
             List<Map<String, Object>> deferred = new ArrayList<>();
@@ -229,13 +229,16 @@ public final class MigrationResource {
         }
     }
 
-    /** If not, the links have stopped, and another start takes the migration over. */
+    /**
+     * Whether the migration's author is still an administrator. If not, its links have stopped, and starting it again
+     * takes it over.
+     */
     static boolean isAuthorAdministrator(Migration migration, DefinitionsImage image) {
         Creator author = migration.author();
         return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 
-    /** AMQP addresses from the request, or those that the other cluster lists. */
+    /** Returns the AMQP addresses given in the request, or else those that the source cluster lists. */
     private static List<String> brokerAddresses(ControlRequest request, SourceClusterApi sourceApi)
             throws MigrationException {
         List<String> requestedAddresses = new ArrayList<>();
@@ -254,7 +257,10 @@ public final class MigrationResource {
         return requestedAddresses.isEmpty() ? sourceApi.amqpAddresses() : requestedAddresses;
     }
 
-    /** The objects stay the same, because faults are found by them. */
+    /**
+     * Moves the parameters that are deferred until the migration ends into {@code deferred}, and returns the rest of
+     * the file. Reuses the JSON nodes, because errors are looked up by their identity.
+     */
     private static JsonNode extractDeferred(JsonNode file, List<Map<String, Object>> deferred) {
         ObjectNode remaining = Json.MAPPER.createObjectNode();
         file.properties().forEach(entry -> remaining.set(entry.getKey(), entry.getValue()));
@@ -270,8 +276,8 @@ public final class MigrationResource {
     }
 
     /**
-     * Sends a message for a link to fetch, because a link that only says it runs proves little. This comes before the
-     * start, so that a failure leaves no migration under way.
+     * Publishes a test message at the source for a link to transfer, because a link's status alone proves little.
+     * Called before the migration is stored, so that a failure leaves none in progress.
      */
     private static QueueName sendTestMessage(SourceClusterApi sourceApi, SourceSnapshot snapshot)
             throws MigrationException {
@@ -315,7 +321,7 @@ public final class MigrationResource {
             Interruption.restore();
             throw new MigrationException("this node is shutting down. Run 'leveretctl migrate status' on another one");
         } finally {
-            // The one there expires when the link has ended.
+            // The test queue at the source expires once its link has closed.
             Await.result(resources.vhost(queue.vhost()).deleteQueue(queue.value(), false, false, ""));
         }
     }
@@ -350,7 +356,7 @@ public final class MigrationResource {
                 migration, request.flag("ignore-clients"), view -> completeMigration(request, migration, view, null));
     }
 
-    /** @param warning what may still be at the cluster that is left; null if it is empty */
+    /** @param warning describes what may remain in the old cluster; null if it is verified to be empty */
     private HandlerResponse completeMigration(
             ControlRequest request, Migration migration, MigrationView view, @Nullable String warning) {
         JsonNode file = Json.MAPPER.valueToTree(
@@ -365,7 +371,10 @@ public final class MigrationResource {
         return HandlerResponse.ok(new MigrationReport(findings, null, null, null, null, warning == null, warning));
     }
 
-    /** Those of the start count, too, because an operator may have had to delete them there to stop their consumers. */
+    /**
+     * Returns the deferred parameters. Includes those saved at the start, because an operator may have had to delete
+     * them at the source to stop their consumers.
+     */
     private static Collection<Map<String, Object>> deferredParameters(Migration migration, MigrationView view) {
         List<Map<String, Object>> parameters = new ArrayList<>(migration.deferredParameters());
         if (view.error() == null) {

@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** How far a migration is: the bridges of all nodes, beside what is left to move. */
+/** Reports a migration's progress, by combining the bridges of all nodes with the remaining backlog. */
 final class MigrationStatus {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -52,7 +52,7 @@ final class MigrationStatus {
         return resources.context().bridges();
     }
 
-    /** The bridges that this node runs. What they hold unacknowledged counts as left. */
+    /** Returns the status of this node's migration bridges. Their unacknowledged messages count as remaining. */
     List<MovingQueue> localLinks() {
         List<MovingQueue> rows = new ArrayList<>();
         for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
@@ -92,7 +92,7 @@ final class MigrationStatus {
     }
 
     /**
-     * Asks all nodes and the other cluster.
+     * Builds the status by querying all nodes and the remote cluster.
      *
      * @param isFinalCheck see {@link RemoteBacklogScanner}
      */
@@ -123,7 +123,7 @@ final class MigrationStatus {
                 resources.cluster().collectFromAllNodes(syncErrors(), "/node/migration/faults", String.class));
     }
 
-    /** One row for each queue that has a bridge, or is at the side that gives. */
+    /** Returns one row for each queue that has a bridge or exists in the cluster being migrated from. */
     private List<MovingQueue> rows(Migration migration, List<QueueBacklog> backlogs, @Nullable String error) {
         ClusterImage image = resources.cluster().image();
         Map<List<String>, MovingQueue> links = new HashMap<>();

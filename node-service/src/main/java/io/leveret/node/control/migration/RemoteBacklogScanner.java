@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Finds what is left at the other cluster. Its HTTP API only names the queues and connections, because its statistics
- * are late or off. Each queue is asked for its length by AMQP. One thread, which it blocks.
+ * Finds the messages and clients that remain in the remote cluster. Its HTTP API is used only to list queues and
+ * connections, because its statistics may be stale or disabled. Queue lengths are queried over AMQP. Not thread-safe;
+ * blocks the calling thread.
  */
 final class RemoteBacklogScanner {
     private static final String CONNECTIONS_PATH = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
@@ -44,7 +45,9 @@ final class RemoteBacklogScanner {
     private final RemoteConnections connections;
     private final boolean isFinalCheck;
 
-    /** @param isFinalCheck the bridges are closed, so every consumer is a client, and no length may be a guess */
+    /**
+     * @param isFinalCheck whether the bridges are closed, so that every consumer is a client and lengths must be exact
+     */
     RemoteBacklogScanner(
             Migration migration, SourceClusterApi remoteApi, RemoteConnections connections, boolean isFinalCheck) {
         this.migration = migration;
@@ -53,9 +56,9 @@ final class RemoteBacklogScanner {
         this.isFinalCheck = isFinalCheck;
     }
 
-    /** @param bridgeEndpoints the connections of this cluster's bridges now */
+    /** @param bridgeEndpoints supplies the current connections of this cluster's bridges */
     MigrationBacklog scan(Supplier<List<Endpoint>> bridgeEndpoints) throws MigrationException {
-        // First, so that a client that leaves meanwhile has its last messages counted.
+        // List clients first, so that the last messages of a client that disconnects meanwhile are counted.
         List<Endpoint> before = bridgeEndpoints.get();
         JsonNode listedConnections = remoteApi.get(CONNECTIONS_PATH);
         List<RemainingClient> clients = clients(listedConnections, before, bridgeEndpoints.get());
@@ -100,7 +103,7 @@ final class RemoteBacklogScanner {
         }
     }
 
-    /** RabbitMQ would take a minute to refuse the question for each such queue. */
+    /** Down queues are skipped, because RabbitMQ would take a minute to reject the query for each. */
     private static boolean isDown(JsonNode queue) {
         return stringField(queue, "state").equals("down");
     }
@@ -111,7 +114,10 @@ final class RemoteBacklogScanner {
                 stringField(queue, VHOST), stringField(queue, NAME), length.ready(), rate, length.error());
     }
 
-    /** AMQP does not tell of unacknowledged messages. The bridge of an auto-delete queue keeps its consumer. */
+    /**
+     * Verifies that a queue is really empty, since AMQP does not report unacknowledged messages. The bridge of an
+     * auto-delete queue keeps its consumer.
+     */
     private static QueueBacklog verifiedBacklog(
             RemoteQueueInspector remoteQueues, JsonNode queue, QueueLength length, boolean hasClients) {
         if (!Objects.equals(length.ready(), 0L)) {
@@ -127,7 +133,7 @@ final class RemoteBacklogScanner {
                         : length);
     }
 
-    /** Delayed messages are in no queue yet. */
+    /** Counts the messages held by delayed message exchanges, which are not in any queue yet. */
     private List<QueueBacklog> delayedBacklogs() throws MigrationException {
         List<QueueBacklog> backlogs = new ArrayList<>();
         for (JsonNode element : remoteApi.get(EXCHANGES_PATH)) {
@@ -147,10 +153,12 @@ final class RemoteBacklogScanner {
     }
 
     /**
-     * The listed connections without those of the bridges. Without statistics RabbitMQ lists no connection names, so the
-     * port tells them. Behind NAT or a load balancer no port matches, and their number must do.
+     * Returns the listed connections, excluding those of the bridges. Bridges are identified by port, because RabbitMQ
+     * lists no connection names without statistics. Behind NAT or a load balancer no port matches, so one plausible
+     * connection is removed per bridge.
      *
-     * @param before the bridges' connections before the list was made, like those after it
+     * @param before the bridges' connections just before the list was fetched; {@code after} is the same just
+     *     afterwards
      */
     static List<RemainingClient> clients(JsonNode listedConnections, List<Endpoint> before, List<Endpoint> after) {
         List<JsonNode> remaining = new ArrayList<>(listedConnections.values());
@@ -185,7 +193,7 @@ final class RemoteBacklogScanner {
                 : stringField(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
     }
 
-    /** The name of a connection is {@code client:port -> broker:port}. */
+    /** Returns the client's address, falling back to the connection name, {@code client:port -> broker:port}. */
     private static String peerAddress(JsonNode connection) {
         return connection.path("peer_port").isNumber()
                 ? stringField(connection, "peer_host") + ":" + stringField(connection, "peer_port")

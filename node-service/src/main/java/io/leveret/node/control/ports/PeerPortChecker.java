@@ -22,10 +22,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One check of the four ports of a peer, with new connections: those in use outlive a certificate that has expired or lost its CA. The
- * control API speaks both TLS and plain HTTP, so it tells whether the peer has TLS on and the same secret. Any thread.
+ * Checks the four inter-node ports of a peer. Uses new connections, because established ones keep working after a
+ * certificate has expired or is no longer trusted. The control API accepts both TLS and plain HTTP, so it reveals
+ * whether the peer has TLS enabled and uses the same secret. Thread-safe.
  *
- * @param tls null when this node has no inter-node TLS
+ * @param tls null if this node has no inter-node TLS
  */
 record PeerPortChecker(
         NodeName self, MemberAddress peer, @Nullable TlsMaterial tls) {
@@ -35,15 +36,15 @@ record PeerPortChecker(
     private static final int MAX_REASON_LENGTH = 400;
 
     /**
-     * What the control API has answered.
+     * The result of calling the peer's control API.
      *
-     * @param error empty if it has accepted the request
-     * @param hasTls null if that is not known
-     * @param state that of the peer's process; empty if it is not known
+     * @param error empty if the request was accepted
+     * @param hasTls null if unknown
+     * @param state the state of the peer's process; empty if unknown
      */
     private record ControlApiResult(String error, @Nullable Boolean hasTls, String state) {}
 
-    /** Completes within some seconds. */
+    /** Probes all ports in parallel. Completes within a few seconds. */
     CompletableFuture<List<UnreachablePorts>> check(PeerControlClient controlClient) {
         Map<Port, CompletableFuture<PortProbe>> probes = new LinkedHashMap<>();
         for (Port port : List.of(
@@ -108,7 +109,7 @@ record PeerPortChecker(
                 .toList();
     }
 
-    /** Empty for a port that works. */
+    /** Returns why the port is unusable, or an empty string if it works. */
     private String reason(Port port, PortProbe probe, ControlApiResult apiResult) {
         return switch (probe.kind()) {
             case FAILED -> probe.reason();
@@ -134,7 +135,7 @@ record PeerPortChecker(
                 + ". LEVERET_TLS_CLUSTER must be the same on all nodes";
     }
 
-    /** A reason may quote the certificate of a stranger. */
+    /** Truncates and sanitises a reason, which may quote an untrusted certificate. */
     private static String sanitizeForLog(String reason) {
         return reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH)).replaceAll("\\p{Cc}", "?");
     }

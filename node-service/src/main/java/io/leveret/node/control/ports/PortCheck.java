@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks the ports of all peers. It needs neither a majority nor a running broker. Any thread; the methods block for some seconds
- * at most. Bound: one check of each peer at a time, which callers share.
+ * Checks the ports of all peers. Needs neither a majority nor a running broker. Thread-safe; methods block for a few
+ * seconds at most. Bound: one check in flight per peer, shared by concurrent callers.
  */
 public final class PortCheck {
     private static final String LOCAL_CHECK_PATH = "node/process/unreachable-ports";
@@ -46,7 +46,7 @@ public final class PortCheck {
                         request -> HandlerResponse.ok(checkFromAllNodes()));
     }
 
-    /** A caller that names the peers does not wait for the probe of a host that is known to be down. */
+    /** Returns the peers selected by the query, which lets a caller skip hosts that are known to be down. */
     private List<PeerPortChecker> peers(ControlRequest request) {
         String names = request.query().get("peers");
         if (names == null) {
@@ -58,7 +58,7 @@ public final class PortCheck {
                 .toList();
     }
 
-    /** The other members, or the nodes that a new one looks for. */
+    /** Returns the other members or, on a new node, the nodes that it is trying to discover. */
     List<PeerPortChecker> peers() {
         DiscoveryResponse localInfo;
         try {
@@ -93,7 +93,7 @@ public final class PortCheck {
         Map<String, CompletableFuture<List<UnreachablePorts>>> remoteResults = new LinkedHashMap<>();
         peers.forEach(checker -> remoteResults.put(checker.peer().name().value(), fetchResults(checker.peer())));
         List<UnreachablePorts> failures = new ArrayList<>(checkFromThisNode(peers));
-        // Waiting for a peer that is silent would only delay the status.
+        // Do not wait for peers whose control API is unreachable.
         failures.stream()
                 .filter(ports ->
                         ports.ports().stream().anyMatch(port -> port.protocol().equals(PeerPortChecker.CONTROL_API)))
@@ -102,7 +102,7 @@ public final class PortCheck {
         return failures;
     }
 
-    /** Empty if the peer does not tell, as one before release 1.1.0 cannot. */
+    /** Fetches a peer's own results. Empty if the request fails, as it does for releases before 1.1.0. */
     private CompletableFuture<List<UnreachablePorts>> fetchResults(MemberAddress peer) {
         return CompletableFuture.completedFuture(peer.control())
                 .thenCompose(address -> controlClient.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))

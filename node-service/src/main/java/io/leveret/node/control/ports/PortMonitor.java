@@ -8,7 +8,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats the {@link PortCheck} for the log, unless the broker is stopped. Has its own thread. */
+/** Periodically runs the {@link PortCheck} on its own thread and logs changes, unless the broker is stopped. */
 public final class PortMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortMonitor.class);
     private static final long HEALTHY_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
@@ -27,7 +27,7 @@ public final class PortMonitor implements AutoCloseable {
 
     private long poll() {
         isHealthy = false;
-        // The first step would compete with the start of the process.
+        // Skip the first run, which would compete with process startup.
         if (hasStarted && !portCheck.isBrokerStopped()) {
             Throwable failure = FaultIsolation.runCatching(this::checkPorts);
             if (failure != null) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one new connection to a port, which is closed again before anything is sent.
+ * The result of opening a test connection to a port. It is closed before any application data is sent.
  *
  * @param reason empty unless the kind is {@code FAILED}
  */
@@ -24,7 +24,7 @@ record PortProbe(Kind kind, String reason) {
     enum Kind {
         OPEN,
         REFUSED,
-        /** The port accepts connections, and answers a TLS handshake without a certificate. */
+        /** The port accepts connections, but presents no certificate in a TLS handshake. */
         NO_TLS,
         FAILED
     }
@@ -34,7 +34,7 @@ record PortProbe(Kind kind, String reason) {
     }
 
     /**
-     * Connects on a thread of its own, so that a silent port delays no other.
+     * Connects on a dedicated thread, so that an unresponsive port does not delay other probes.
      *
      * @param handshake null for a port without TLS
      */

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Decides what the log says of a peer's ports: a result that two checks in a row have found, once. So a node that is just starting or
- * stopping causes no line for each of its steps. Pure; one thread. Bound: two results for each peer.
+ * Debounces log messages about peers' ports. A result is logged once, after two consecutive checks agree on it, so a
+ * node that is starting or stopping does not cause a line for every step. Deterministic. Not thread-safe. Bound: two
+ * results per peer.
  */
 final class PortStatusDebouncer {
     private final Consumer<String> warningLog;
@@ -38,7 +39,7 @@ final class PortStatusDebouncer {
         }
     }
 
-    /** Whether all ports work, and the log says nothing else. */
+    /** Whether all ports work, and recovery has been logged for every earlier failure. */
     boolean isHealthy() {
         return lastResults.values().stream().allMatch(List::isEmpty)
                 && loggedResults.values().stream().allMatch(List::isEmpty);

@@ -1,4 +1,4 @@
-/** Finds out which inter-node ports of its peers this node cannot use, and why, for its log and for cluster_status. */
+/** Diagnoses unreachable inter-node ports of peers, for the log and for cluster_status. */
 @NullMarked
 package io.leveret.node.control.ports;
 

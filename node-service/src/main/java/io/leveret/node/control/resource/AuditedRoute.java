@@ -20,14 +20,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** A line of {@code recorded-routes.txt}, which explains the fields. Pure. */
+/** One line of {@code recorded-routes.txt}; that file documents the fields. Deterministic. */
 record AuditedRoute(String topic, String verb, String kind, String name, String state) {
     static final String BODY = "body";
 
     private static final Pattern VARIABLE = Pattern.compile("\\{([a-z_]+)}");
     private static final int COLUMNS = 6;
 
-    /** A larger body is not parsed a second time for a name. */
+    /** Larger bodies are not parsed again just to extract a name. */
     private static final int MAX_BODY_BYTES = 256 << 10;
 
     private static final Map<String, String> VERBS = Map.of(
@@ -37,7 +37,7 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
             MoveRequest.REQUEUE, "requeue dead letters of",
             MoveRequest.DEAD_LETTER, "dead-letter messages of");
 
-    /** By method and path. */
+    /** Loads all routes, keyed by method and path. */
     static Map<String, AuditedRoute> loadAll() {
         Map<String, AuditedRoute> routes = new HashMap<>();
         try (InputStream in = Objects.requireNonNull(AuditedRoute.class.getResourceAsStream("recorded-routes.txt"))) {
@@ -58,7 +58,7 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
     Action action(ControlRequest request, String localNode) {
         String expandedVerb = expand(verb, request, localNode);
         String vhost = request.pathParams().getOrDefault("vhost", "");
-        // The default exchange routes by the name of a queue.
+        // For the default exchange, the routing key is the queue name.
         if (expandedVerb.equals("publish to") && request.pathParam("exchange").equals("amq.default")) {
             String queue = bodyField(request, "routing_key");
             if (!queue.isEmpty()) {

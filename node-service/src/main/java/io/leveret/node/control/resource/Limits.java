@@ -8,17 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The limits of vhosts and users as values of parameters: a whole number for each name, negative for no limit. Pure. */
+/** Validates vhost and user limits, which map names to integers. A negative value means unlimited. Deterministic. */
 public final class Limits {
-    /** The limits that a vhost may have. */
     public static final Set<String> VHOST_LIMIT_NAMES = Set.of("max-connections", "max-queues");
 
-    /** The limits that a user may have. */
     public static final Set<String> USER_LIMIT_NAMES = Set.of("max-connections", "max-channels");
 
     private Limits() {}
 
-    /** What is wrong with the limits of a vhost, one sentence for each fault. */
+    /** Validates a vhost's limits parameter, and returns one message per error. */
     public static List<String> validate(String parameter, @Nullable Object limits) {
         if (!parameter.equals("limits")) {
             return List.of("the limits of a vhost are the parameter 'limits', so '" + parameter + "' has no effect");
@@ -29,7 +27,7 @@ public final class Limits {
         return validate(VHOST_LIMIT_NAMES, map);
     }
 
-    /** What is wrong with limits that may have these names. */
+    /** Validates limits against the allowed names, and returns one message per error. */
     public static List<String> validate(Set<String> allowedNames, Map<?, ?> map) {
         List<String> errors = new ArrayList<>();
         new TreeMap<Object, @Nullable Object>(map).forEach((name, value) -> {
@@ -46,7 +44,7 @@ public final class Limits {
         return value instanceof Integer || value instanceof Long;
     }
 
-    /** The limits to show. What is higher than an {@code int} is as good as its highest value. */
+    /** Converts limits for display, clamping each value to the {@code int} range. */
     public static Map<String, Integer> toView(Map<?, ?> limits) {
         Map<String, Integer> view = new TreeMap<>();
         limits.forEach((name, value) -> {

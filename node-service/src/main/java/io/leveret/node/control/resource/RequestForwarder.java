@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/** Finds the node that must do an action, and hands the request to it. The caller has checked the user's permissions. */
+/**
+ * Finds the node that must handle a request, and forwards the request to it. The caller must have checked the user's
+ * permissions.
+ */
 public final class RequestForwarder {
     private final ClusterView cluster;
     private final ClusterImage image;
@@ -26,7 +29,7 @@ public final class RequestForwarder {
         return image;
     }
 
-    /** The member of this name. The request is refused unless it runs. */
+    /** Returns the member with this name, and rejects the request if it is unknown or down. */
     public NodeName requireLiveNode(String name) {
         NodeName node = image.nodes().keySet().stream()
                 .filter(each -> each.value().equals(name))
@@ -42,7 +45,6 @@ public final class RequestForwarder {
         return node;
     }
 
-    /** The running members besides this node. */
     public List<NodeName> otherLiveNodes() {
         return image.otherLiveNodes(cluster.context().store().localNode());
     }
@@ -68,7 +70,7 @@ public final class RequestForwarder {
         return leader;
     }
 
-    /** Answers here if this is the node. Else that node gets the request's method and body for the path. */
+    /** Runs the handler if the given node is the local one. Otherwise forwards the request to that node. */
     public HandlerResponse handleOrForward(
             NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> localHandler) {
         if (isSelf(node)) {

@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that all resources share: the running broker, and methods to change definitions. */
+/** Shared context of all API resources: access to the running broker, and helpers for changing definitions. */
 public final class ResourceContext {
-    /** leveretctl recognises by this text that the process runs and its broker does not. */
+    /** leveretctl matches on this text to detect a running process whose broker is stopped. */
     public static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
     private final NodeControl node;
@@ -56,7 +56,7 @@ public final class ResourceContext {
         return node;
     }
 
-    /** The running broker. The request is refused as unavailable when there is none. */
+    /** Returns the running broker's context, or rejects the request with 503 if the broker is stopped. */
     public ControlContext context() {
         ControlContext context = node.context();
         if (context == null) {
@@ -65,7 +65,10 @@ public final class ResourceContext {
         return context;
     }
 
-    /** What the request's user may do in its vhost. A missing vhost is 404, although nobody has permissions in it. */
+    /**
+     * Returns the caller's permissions for a request within a vhost. A missing vhost causes a 404 instead of an
+     * authorisation error.
+     */
     public PermissionChecker permissions(ControlRequest request) {
         if (request.login() != null
                 && context().store().image().vhost(request.vhost()) == null
@@ -75,12 +78,16 @@ public final class ResourceContext {
         return clusterPermissions(request);
     }
 
-    /** What the request's user may do, also where its vhost does not exist yet. */
+    /** Returns the caller's permissions without checking that the vhost exists. */
     public PermissionChecker clusterPermissions(ControlRequest request) {
         return permissionsOf(request.login());
     }
 
-    /** Their checks block while a backend is asked. @param login null for the operator */
+    /**
+     * Returns a permission checker that blocks while it queries a backend.
+     *
+     * @param login null for the operator
+     */
     public PermissionChecker permissionsOf(@Nullable Login login) {
         return login == null
                 ? new PermissionChecker(context().permissions(), null)
@@ -88,9 +95,9 @@ public final class ResourceContext {
     }
 
     /**
-     * The request's user as the author of something that runs later; null for the operator.
+     * Returns the caller as the author of something that runs later, or null for the operator.
      *
-     * @param scopeResolver finds what to store of an external backend's rights
+     * @param scopeResolver computes the scopes to store for a user of an external backend
      */
     public @Nullable Creator creator(ControlRequest request, Function<PermissionChecker, List<String>> scopeResolver) {
         Login login = request.login();
@@ -112,19 +119,19 @@ public final class ResourceContext {
     }
 
     /**
-     * Makes a change for the request's user. Without a majority it is refused before it starts, so the client may ask
+     * Submits a change as the calling user. Without a majority it fails before it starts, so the client may retry on
      * another node.
      */
     public Outcome submit(ControlRequest request, DefinitionChange change) {
         return Await.outcome(requireWritable().store().submit(change, request.author()));
     }
 
-    /** Makes a change that the broker itself needs, not the user. */
+    /** Submits a change as the internal user. */
     public Outcome submit(DefinitionChange change) {
         return Await.outcome(requireWritable().store().submit(change));
     }
 
-    /** Makes a change for the request's user, answered as created or changed. */
+    /** Submits a change as the calling user, and responds with 201 if it created an object, or else 204. */
     public HandlerResponse submitAndRespond(ControlRequest request, DefinitionChange change) {
         return HandlerResponse.createdOrNoContent(submit(request, change).kind() == Outcome.Kind.CREATED);
     }
@@ -146,12 +153,12 @@ public final class ResourceContext {
         return vhost;
     }
 
-    /** The vhost, to declare and delete for the request's user. */
+    /** Returns the vhost, with declarations and deletions attributed to the calling user. */
     public VirtualHost vhost(ControlRequest request, VhostName name) {
         return vhost(name).asUser(request.author());
     }
 
-    /** The image, if it contains the vhost. Otherwise the request is refused. */
+    /** Returns the cluster image, or rejects the request with 404 if the vhost does not exist. */
     public ClusterImage requireVhost(VhostName vhost) {
         ClusterImage image = cluster().image();
         if (image.definitions().vhost(vhost) == null) {
@@ -160,7 +167,7 @@ public final class ResourceContext {
         return image;
     }
 
-    /** Returns when the flag is on. Refuses the request while a member is too old for it. */
+    /** Enables the feature flag if necessary, or rejects the request if a member is too old to support it. */
     public void requireFeature(Feature feature) {
         if (new FeatureFlags(context().store().cluster()).isEnabled(feature)) {
             return;

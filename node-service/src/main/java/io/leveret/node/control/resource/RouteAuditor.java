@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Records the changes that this node serves in the timeline. The admin and the CLI make every change by such a request, so one
- * request is one entry, however many objects it changes. Any thread.
+ * Records the changes made through this node's API in the timeline. The admin and the CLI make all changes this way,
+ * and each request yields one entry, however many objects it changes. Thread-safe.
  */
 public final class RouteAuditor {
     private static final Logger LOG = LoggerFactory.getLogger(RouteAuditor.class);
@@ -43,7 +43,7 @@ public final class RouteAuditor {
         this.routes = routes;
     }
 
-    /** The same routes, with those recorded that {@code recorded-routes.txt} names. */
+    /** Returns the routes with auditing added to those listed in {@code recorded-routes.txt}. */
     public static Routes wrap(Routes routes, ResourceContext resources) {
         RouteAuditor auditor = new RouteAuditor(resources, routes);
         Map<String, AuditedRoute> table = AuditedRoute.loadAll();
@@ -55,7 +55,7 @@ public final class RouteAuditor {
         });
     }
 
-    @SuppressWarnings("IllegalCatch") // the failure is recorded, and thrown again
+    @SuppressWarnings("IllegalCatch") // the failure is recorded and rethrown
     private HandlerResponse handle(AuditedRoute route, Routes.Handler handler, ControlRequest request) {
         ControlContext context = resources.node().context();
         boolean isDryRun = route.kind().equals("definitions") && request.flag("dry-run");
@@ -90,7 +90,7 @@ public final class RouteAuditor {
         return request.login() == null ? Author.CLI : Author.ADMIN;
     }
 
-    /** One request, from before its change until after it. */
+    /** Captures the state of an object before and after one request. */
     private final class Recording {
         private final AuditedRoute route;
         private final ControlRequest request;
@@ -108,8 +108,8 @@ public final class RouteAuditor {
             this.before = route.state().equals(AuditedRoute.BODY) ? null : captureState();
         }
 
-        /** Null if the object does not exist. */
-        @SuppressWarnings("IllegalCatch") // an object that cannot be shown must still be changed or deleted
+        /** Returns the current state of the object, or null if it does not exist. */
+        @SuppressWarnings("IllegalCatch") // failing to read an object must not prevent changing or deleting it
         private @Nullable JsonNode captureState() {
             if (route.state().isEmpty()) {
                 return null;
@@ -133,7 +133,7 @@ public final class RouteAuditor {
         }
 
         void finish(int status, String reason) {
-            // Nothing was done, and the caller may try another node.
+            // Nothing was changed, and the caller may retry on another node.
             if (status == UNAVAILABLE) {
                 return;
             }
@@ -151,7 +151,7 @@ public final class RouteAuditor {
                     ? new Result(Result.DONE, passwordNote(after), toRedactedJson(before), toRedactedJson(after))
                     : new Result(
                             outcome, String.valueOf(ParameterRedactor.redact(reason)), toRedactedJson(before), null);
-            // Tools repeat their requests, which must not displace real changes.
+            // Tools repeat identical requests, and those must not push real changes out of the timeline.
             boolean isChange = isSuccess && (after == null || after.equals(NOT_STORED) || !after.equals(before));
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
@@ -165,7 +165,7 @@ public final class RouteAuditor {
                     List.of());
         }
 
-        /** The states cannot show this change. */
+        /** Returns a note if the password changed, which the redacted states cannot show. */
         private @Nullable String passwordNote(@Nullable JsonNode after) {
             return before == null
                             || after == null

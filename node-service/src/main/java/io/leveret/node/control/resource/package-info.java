@@ -1,4 +1,4 @@
-/** The routes of the control API, one class for each kind of object. */
+/** The routes of the control API, with one class per resource type. */
 @NullMarked
 package io.leveret.node.control.resource;
 

@@ -31,14 +31,14 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of the running broker that the control API uses.
+ * The components of the running broker that the control API uses.
  *
- * @param voters the nodes that count for the majority now
+ * @param voters supplies the nodes that currently count towards the majority
  * @param bridges the shovels and other bridges of this node
- * @param staticShovels from the configuration of this node
- * @param version the version of the product
+ * @param staticShovels the shovels defined in this node's configuration
+ * @param version the product version
  * @param settings the variables in effect, without secrets
- * @param certificates the certificates of the listener with TLS
+ * @param certificates the certificates of the TLS listeners
  */
 public record ControlContext(
         MetadataStore store,
@@ -72,21 +72,21 @@ public record ControlContext(
     /** The client connections of this node. */
     @FunctionalInterface
     public interface Connections {
-        /** Closes one connection with code 320. @return false when there is no connection of that name */
+        /** Closes a connection with reply code 320. Returns false if there is no connection with that name. */
         boolean close(String name, String reason);
     }
 
-    /** The ports of this node. */
+    /** The listeners of this node. */
     public interface Listeners {
-        /** Those that are open now. */
+        /** Returns the listeners that are currently open. */
         List<ListenerView> openListeners();
 
         boolean isSuspended();
 
         /**
-         * Closes the ports for AMQP, or opens them again. Connections stay.
+         * Closes or reopens the AMQP listeners. Existing connections stay open.
          *
-         * @throws IllegalStateException when a port is taken
+         * @throws IllegalStateException if a port is in use
          */
         void setSuspended(boolean isSuspended);
     }
@@ -105,33 +105,33 @@ public record ControlContext(
         void setDiskLimitFraction(double fraction);
     }
 
-    /** The planner that places queues. */
+    /** Controls the placement of queues. */
     public interface Planner {
         /**
          * Spreads replicas and leaders evenly. Completes when the moves are planned; they continue in the background.
          *
-         * @param weights how much each queue counts; one with 0 stays where it is
+         * @param weights the weight of each queue; a queue with weight 0 is not moved
          */
         CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas);
 
-        /** Null if this node has begun no rebalance. */
+        /** Returns the progress of the last rebalance that this node started, or null if there was none. */
         @Nullable
         RebalanceProgress rebalanceProgress(Supplier<ClusterImage> imageSupplier);
 
-        /** What a rebalance would do in this image. */
+        /** Returns the moves that a rebalance would make, without executing them. */
         RebalancePlan rebalancePlan(ClusterImage image, ToLongFunction<QueueName> weights, boolean movesReplicas);
 
-        /** Completes with the number of moves of replicas that were cancelled. */
+        /** Cancels the rebalance, and completes with the number of replica moves cancelled. */
         CompletionStage<Integer> cancelRebalance();
 
         /**
-         * Moves a leader to a mirror in sync. Completes when the attempt has ended.
+         * Moves a queue's leadership to an in-sync mirror. Completes when the attempt has finished.
          *
-         * @return false when nothing was tried, because the node may not lead the queue
+         * @return false if no attempt was made, because the node is not eligible to lead the queue
          */
         CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target);
 
-        /** Why the mirrors of some queues cannot be planned, as far as this node plans. */
+        /** Returns the reason for each queue whose mirrors this node's planner failed to place. */
         Map<QueueName, String> failures();
     }
 }

@@ -28,15 +28,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The requests of a node that enters or leaves a cluster to the other nodes. Any thread. */
+/** Client for the requests that a node sends to other nodes when it joins or leaves a cluster. Thread-safe. */
 public final class DiscoveryClient {
     public static final String PATH = "node/process/cluster";
-    /** A node that is frozen must not hold up the answers of the others for long. */
+    /** Kept short, so that a frozen node does not delay the responses of the others. */
     private static final long RESPONSE_TIMEOUT_SECONDS = 5;
 
     private final PeerControlClient peers;
 
-    /** @param secret signs the questions */
+    /** @param secret the cluster secret, which signs the requests */
     public DiscoveryClient(String secret, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
         this(new PeerControlClient(new ControlSignature(secret), clock, randomness, isTlsRequired));
     }
@@ -45,7 +45,7 @@ public final class DiscoveryClient {
         this.peers = peers;
     }
 
-    /** A greeting as JSON, with the feature flags that are on. Release 0.2.0 sends none. */
+    /** JSON form of a discovery response, with the enabled feature flags. Release 0.2.0 sends no flags. */
     public record DiscoveryJson(
             String node,
             @Nullable String cluster,
@@ -63,16 +63,16 @@ public final class DiscoveryClient {
     }
 
     /**
-     * Asks one node. The stage completes within some seconds. The cause of its failure is an {@link IllegalStateException}
-     * whose message is for operators.
+     * Sends a discovery request to one node. Completes within a few seconds. The cause of a failure is an
+     * {@link IllegalStateException} whose message is meant for operators.
      *
-     * @param controlAddress as host:port
+     * @param controlAddress the node's control address, as host:port
      */
     public CompletableFuture<DiscoveryResponse> discover(String controlAddress) {
         return discover(controlAddress, "");
     }
 
-    /** As {@link #discover}, but that node asks a member of its cluster, at the address that it knows. */
+    /** Like {@link #discover}, but the node relays the request to the given member of its cluster. */
     public CompletableFuture<DiscoveryResponse> discoverVia(String controlAddress, NodeName member) {
         return discover(controlAddress, "?of=" + PercentEncoding.encode(member.value()));
     }
@@ -99,7 +99,10 @@ public final class DiscoveryClient {
                 : Causes.describe(cause);
     }
 
-    /** Asks a node what its cluster knows of this one. Empty if it does not serve, or does not answer within some seconds. */
+    /**
+     * Fetches the cluster's record of this node from a peer. Empty if the peer is not serving, or does not respond
+     * within a few seconds.
+     */
     public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
             String controlAddress, MemberAddress self, String clusterId) {
         String path = queryPath("standing", self, clusterId);
@@ -112,7 +115,9 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** Asks a node in any state what it knows of this one. Empty if it does not answer within some seconds. */
+    /**
+     * Fetches a peer's own record of this node, whatever its state. Empty if it does not respond within a few seconds.
+     */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
             String controlAddress, MemberAddress self, String clusterId) {
         return CompletableFuture.completedFuture(controlAddress)
@@ -126,7 +131,7 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** As sync_queue on that node. Completes within some seconds, and never fails. */
+    /** Runs sync_queue on the given node. Completes within a few seconds, and never exceptionally. */
     public CompletableFuture<Boolean> synchronise(String controlAddress, QueueName queue) {
         String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
         return CompletableFuture.completedFuture(controlAddress)

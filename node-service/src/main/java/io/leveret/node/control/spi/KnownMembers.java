@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one process knows of itself and the other members, without asking them.
+ * One process's local view of itself and the other members.
  *
- * @param cluster the id of its cluster; null while it has none
+ * @param cluster the id of its cluster, or null if it has none yet
  */
 public record KnownMembers(@Nullable String cluster, MemberView self, List<MemberView> others) {}

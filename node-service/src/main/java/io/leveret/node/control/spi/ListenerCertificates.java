@@ -4,11 +4,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The current certificates of a listener with TLS.
+ * The current certificates of a TLS listener.
  *
- * @param file the file with the certificate chain, or the key store
+ * @param file the certificate chain file, or the key store
  * @param expiryTimes the expiry time of each certificate in the chain, the node's own first
- * @param caFile empty when clients need no certificate
+ * @param caFile the CA file; empty if clients need no certificate
  */
 public record ListenerCertificates(
         String protocol,
@@ -19,16 +19,17 @@ public record ListenerCertificates(
         String caFile,
         List<Instant> caExpiryTimes) {
 
-    /** Reads the files. */
     @FunctionalInterface
     public interface Source {
         /**
-         * The certificates of each listener with TLS. @throws java.io.UncheckedIOException when a file cannot be read
+         * Reads the certificates of each TLS listener.
+         *
+         * @throws java.io.UncheckedIOException if a file cannot be read
          */
         List<ListenerCertificates> read();
     }
 
-    /** Whether one of the certificates expires before the given time. */
+    /** Whether any certificate expires at or before the given time. */
     public boolean isExpiringBy(Instant time) {
         return expiryTimes.stream().anyMatch(each -> !each.isAfter(time))
                 || caExpiryTimes.stream().anyMatch(each -> !each.isAfter(time));

@@ -15,49 +15,52 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The queues that this node leads, for the control API. The replication of queues implements it. */
+/** Gives the control API access to the queues that this node leads. Implemented by the replication layer. */
 public interface LocalLeaders {
-    /**
-     * Starts or continues the synchronisation of a queue's mirrors. @return false when this node does not lead the
-     * queue
-     */
+    /** Starts or resumes synchronising a queue's mirrors. Completes with false if this node is not the leader. */
     CompletionStage<Boolean> synchronise(QueueName queue);
 
     /**
-     * Stops the synchronisation. Mirrors keep what they have received. @return false when this node does not lead the
-     * queue
+     * Stops synchronising. Mirrors keep what they have received. Completes with false if this node is not the leader.
      */
     CompletionStage<Boolean> cancelSync(QueueName queue);
 
-    /** Follows the next message to its confirm, for some seconds at most. Fails when this node does not lead the queue. */
+    /**
+     * Traces the next message until it is confirmed, waiting a few seconds at most. Fails if this node is not the
+     * leader.
+     */
     CompletionStage<MessageTrace> traceNext(QueueName queue);
 
-    /** The state of a queue's mirrors, and of a leader that lacks messages; empty when this node does not lead the queue. */
+    /**
+     * Returns the progress of a queue's mirrors, and of the leader if it is missing messages. Empty if this node is not
+     * the leader.
+     */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrorProgress(QueueName queue);
 
-    /** Reads messages without taking them. Fails when this node does not have the leadership of the cursor. */
+    /**
+     * Reads a page of messages without consuming them. Fails unless this node leads the queue in the cursor's epoch.
+     */
     CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor);
 
-    /** Appends saved messages. Fails when this node does not lead the queue in the epoch of the placement. */
+    /** Appends saved messages. Fails unless this node leads the queue in the placement's epoch. */
     CompletionStage<RestorePage.Progress> restore(QueuePlacement queue, RestorePage page);
 
-    /** The newest messages, the oldest of them first. Takes none. Fails when this node does not lead the queue. */
+    /** Returns the newest messages, oldest first, without consuming them. Fails if this node is not the leader. */
     CompletionStage<List<QueueTail.Entry>> tail(QueuePlacement queue);
 
-    /** The event loop that runs the queue on this node; null if the node has no copy. */
+    /** Returns the event loop of the queue's local replica, or null if there is none. */
     @Nullable
     SerialExecutor eventLoop(QueuePlacement queue);
 
-    /** The copies on this node, of leaders and mirrors, that are broken or have lost messages. */
+    /** Returns the failures of local replicas, leaders or mirrors, that are broken or have lost messages. */
     List<QueueFault> faults();
 
     /**
      * The state of one mirror.
      *
-     * @param behind number of messages that the mirror lacks, or null when unknown
-     * @param sync the running synchronisation, or null
-     * @param isPaused whether the synchronisation is paused
-     * @param reason the reason for the pause, or null
+     * @param behind number of messages that the mirror lacks, or null if unknown
+     * @param sync the synchronisation in progress, or null
+     * @param reason the reason why the synchronisation is paused, or null
      */
     record MirrorProgress(
             @Nullable Long behind,

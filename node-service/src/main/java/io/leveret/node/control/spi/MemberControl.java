@@ -12,28 +12,28 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How the process of a node enters and leaves a cluster. Any thread. The methods block. */
+/** Operations with which a node joins and leaves a cluster. Thread-safe. The methods block. */
 public interface MemberControl {
     /**
-     * What this node answers to one that looks for a cluster.
+     * Returns this node's response to a discovery request.
      *
-     * @throws IllegalStateException when it neither belongs to a cluster nor looks for one
+     * @throws IllegalStateException if the node is neither in a cluster nor searching for one
      */
     DiscoveryResponse discoveryResponse();
 
-    /** What this process knows of the members, in any state. */
+    /** Returns this process's local view of the members. Works in any state. */
     KnownMembers knownMembers();
 
-    /** The feature flags that a node must know to join this one. */
+    /** Returns the feature flags that a node must support to join this one. */
     List<String> requiredFeatures();
 
-    /** What a reset does about the cluster, and about the messages that no other node has. */
+    /** Determines whether a reset leaves the cluster first, and what happens to messages that no other node has. */
     enum ResetMode {
         /** Leaves the cluster, and sets the messages aside. */
         SAVING,
-        /** Leaves the cluster, and deletes them. */
+        /** Leaves the cluster, and deletes the messages. */
         DISCARDING,
-        /** Deletes all messages without a word to the cluster. */
+        /** Deletes all messages without notifying the cluster. */
         FORCED
     }
 
@@ -45,62 +45,62 @@ public interface MemberControl {
     record ResetResult(List<QueueName> deletedQueues, List<SetAsideQueue> setAside) {}
 
     /**
-     * Takes this node out of its cluster, and empties it.
+     * Removes this node from its cluster, and clears its data.
      *
-     * @throws IllegalStateException when the broker is not stopped, or the node cannot leave; it keeps its data then
+     * @throws IllegalStateException if the broker is not stopped or the node cannot leave; its data is then kept
      */
     ResetResult reset(ResetMode mode);
 
     /**
-     * Resets this node, so that its next start joins the cluster of another one.
+     * Resets this node, so that it joins another node's cluster at its next start.
      *
      * @param controlAddress the control address of that node, as host:port
-     * @return as {@link #reset}; empty when this node is a member already, and nothing has changed
-     * @throws IllegalStateException as {@link #reset}, or when the other node does not answer
+     * @return the same as {@link #reset}; empty if this node is already a member and nothing has changed
+     * @throws IllegalStateException in the same cases as {@link #reset}, or if the other node does not respond
      */
     Optional<ResetResult> join(String controlAddress, ResetMode mode);
 
     /**
-     * Takes the members and their addresses from another node, for the next start.
+     * Fetches the members and their addresses from another node, for use at the next start.
      *
-     * @throws IllegalStateException when the broker is not stopped, or that node does not know this one as a member
+     * @throws IllegalStateException if the broker is not stopped, or that node does not list this one as a member
      */
     void updateMembers(String controlAddress);
 
     /**
-     * The metadata on the disk of this node.
+     * Reads the metadata from this node's disk.
      *
-     * @throws IllegalStateException when the broker is not stopped
+     * @throws IllegalStateException if the broker is not stopped
      */
     ClusterImage storedMetadata();
 
-    /** As {@link NodeControl#forceBoot}. The next start also forgets a node. */
+    /** Like {@link NodeControl#forceBoot}, but the next start also removes the given node from the cluster. */
     void forgetOffline(NodeName node);
 
     /**
-     * Lets the next process use the data of this node under another name.
+     * Renames the node in its stored data, so that the next process can run under the new name.
      *
-     * @throws IllegalStateException says what stands in the way
+     * @throws IllegalStateException if the node cannot be renamed; the message gives the reason
      */
     void rename(NodeName newName);
 
     /**
-     * A node that counts this one as a member has asked for {@link #majorityReport} or {@link #peerReport}.
+     * Called when a node that lists this one as a member requests {@link #majorityReport} or {@link #peerReport}.
      *
-     * @param controlAddress its address, as host:port; null if it does not say
+     * @param controlAddress the caller's control address, as host:port; null if not provided
      */
     void onPeerRequest(NodeName node, String clusterId, @Nullable String controlAddress);
 
     /**
-     * What this node's cluster knows of another node.
+     * Returns the cluster's record of the requesting node.
      *
-     * @throws IllegalStateException when this node does not serve with a majority
+     * @throws IllegalStateException if this node is not serving as part of a majority
      */
     MajorityReport majorityReport(NodeName requester);
 
-    /** What this process knows of another node, in any state. */
+    /** Returns this process's own record of the requesting node. Works in any state. */
     PeerStartupReport peerReport(NodeName requester);
 
-    /** The report of this node's last forced start, or of its last return after one. */
+    /** Returns the report of this node's last forced boot, or of its last rejoin after one. */
     ForceBootReport forceBootReport();
 }

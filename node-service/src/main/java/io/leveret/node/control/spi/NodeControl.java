@@ -3,9 +3,9 @@ package io.leveret.node.control.spi;
 import io.leveret.node.setaside.SetAsideStore;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a node. It continues while its broker is stopped. Any thread. */
+/** Controls a node's process, which keeps running while its broker is stopped. Thread-safe. */
 public interface NodeControl {
-    /** The parts of the running broker; null while it is stopped, starting or stopping. */
+    /** Returns the components of the running broker, or null while it is stopped, starting or stopping. */
     @Nullable
     ControlContext context();
 
@@ -13,24 +13,23 @@ public interface NodeControl {
     String state();
 
     /**
-     * Starts the broker. Returns when it runs.
+     * Starts the broker, and blocks until it is running.
      *
-     * @throws IllegalStateException when it cannot start
+     * @throws IllegalStateException if it cannot start
      */
     void startBroker();
 
-    /** Stops the broker as planned. The process continues. */
+    /** Stops the broker gracefully. The process keeps running. */
     void stopBroker();
 
     /**
-     * Prepares this node to continue without the other nodes from its next start on. It is meant for the only survivor
-     * of a cluster.
+     * Prepares this node to run without the other nodes after its next start. Intended for the sole survivor of a
+     * cluster.
      *
-     * @throws IllegalStateException when the broker is not stopped, or the preparation fails
+     * @throws IllegalStateException if the broker is not stopped, or the preparation fails
      */
     void forceBoot();
 
-    /** How this process enters and leaves a cluster. */
     MemberControl memberControl();
 
     /** The messages that this node has set aside. */

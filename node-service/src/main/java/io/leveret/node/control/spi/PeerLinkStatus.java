@@ -5,10 +5,10 @@ import java.util.Set;
 
 /** The state of this node's links to the other nodes. Thread-safe. */
 public interface PeerLinkStatus {
-    /** Whether the link has a connection at this moment. */
+    /** Whether the link is currently connected. */
     boolean isConnected(NodeName peer);
 
-    /** The live nodes whose link has been disconnected for longer than a reconnect takes, or keeps breaking. */
+    /** Returns the live nodes whose link is flapping, or has been disconnected for longer than a reconnect takes. */
     Set<NodeName> brokenPeers();
 
     /** Whether this node has links to a majority of the voters, ignoring brief interruptions. */

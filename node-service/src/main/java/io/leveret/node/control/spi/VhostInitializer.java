@@ -16,18 +16,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the settings of this node add to a vhost that it creates. They become ordinary definitions, so all nodes agree on them
- * whatever their own settings say. Any thread.
+ * Applies this node's configured defaults to a vhost that it creates. They become ordinary definitions, so all nodes
+ * agree on them regardless of their own settings. Thread-safe.
  *
- * @param queueType null: classic
+ * @param queueType the default queue type; null for classic
  */
 public record VhostInitializer(@Nullable String queueType, VhostDefaults defaults) {
     private static final int SALT_BYTES = 4;
 
     /**
-     * The changes that follow the creation of the vhost.
+     * Returns the changes to apply after the vhost is created.
      *
-     * @param userExists a user who exists gets only the permissions
+     * @param userExists tests whether a user already exists, in which case only its permissions are added
      */
     public List<DefinitionChange> initialChanges(
             VhostName vhost, Predicate<UserName> userExists, Randomness randomness) {

@@ -1,4 +1,4 @@
-/** What the control API needs of its node. */
+/** The interfaces through which the control API accesses its node. */
 @NullMarked
 package io.leveret.node.control.spi;
 

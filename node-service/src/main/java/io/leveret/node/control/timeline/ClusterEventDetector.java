@@ -27,18 +27,19 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the events of the timeline in the changes of the metadata.
+ * Derives timeline events from metadata changes.
  *
- * <p>One command changes a node and all its queues. Every running node reports that, under the same id. Planned moves and
- * synchronisations take many commands, which only time joins into one event. So a single node reports those.
+ * <p>A single command changes a node and all its queues. Every running node reports the resulting event, under the same
+ * id. Planned moves and synchronisations span many commands, which can only be grouped into an event by timing, so only
+ * one node reports those.
  *
- * <p>Pure. One thread. Bound: the queues that moved or synchronised within {@link #MAX_BURST_MILLIS}.
+ * <p>Deterministic. Not thread-safe. Bound: the queues that moved or synchronised within {@link #MAX_BURST_MILLIS}.
  */
 final class ClusterEventDetector {
     static final long QUIET_MILLIS = 5_000;
     static final long MAX_BURST_MILLIS = 300_000;
 
-    /** A command of the metadata, as it was applied. */
+    /** An applied metadata command, with the images before and after it. */
     record AppliedCommand(ClusterDelta delta, ClusterImage before, ClusterImage after, long timeMillis) {}
 
     record Event(String id, long order, long timeMillis, ClusterEvent kind, NodeName node, List<QueueSet> queues) {}
@@ -62,26 +63,26 @@ final class ClusterEventDetector {
     private final LongUnaryOperator orderAssigner;
     private final Map<Key, Burst> bursts = new LinkedHashMap<>();
 
-    /** @param orderAssigner gives the order of an event that begins at a time */
+    /** @param orderAssigner assigns the sort order to an event that starts at the given time */
     ClusterEventDetector(NodeName self, long boot, LongUnaryOperator orderAssigner) {
         this.self = self;
         this.boot = boot;
         this.orderAssigner = orderAssigner;
     }
 
-    /** Whether a command may be part of an event. Declarations and deletions are not. */
+    /** Whether a command can contribute to an event. Declarations and deletions cannot. */
     static boolean isRelevant(ClusterDelta delta) {
         return !delta.nodes().isEmpty()
                 || delta.placements().stream().anyMatch(change -> change.before() != null && change.after() != null);
     }
 
     /**
-     * The events that are complete with this command.
+     * Processes a command, and returns the events that it completes.
      *
-     * @param nowMillis of a monotonic clock
+     * @param nowMillis the time on a monotonic clock
      */
     List<Event> onCommand(AppliedCommand command, long nowMillis) {
-        // A node that starts, or was cut off, catches up with commands of which it does not know the time.
+        // Ignore commands replayed while catching up after a start or a partition, because their real time is unknown.
         if (!isRunningIn(command.before()) && !isRunningIn(command.after())) {
             return List.of();
         }
@@ -152,7 +153,7 @@ final class ClusterEventDetector {
                         queue.isExclusive(), queue.isDurable(), queue.isAutoDelete(), queue.arguments());
     }
 
-    /** The data directory is part of the id, because another cluster has the same indexes. */
+    /** Creates an event. Its id includes the store id, because another cluster uses the same indexes. */
     private Event createEvent(AppliedCommand command, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
         ClusterNode recordedNode = command.after().node(node) == null
                 ? command.before().node(node)
@@ -208,7 +209,8 @@ final class ClusterEventDetector {
                         .computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
-            // A former mirror is merged at once, while the messages may be on the former leader.
+            // Wait for all abandoned replicas: a former mirror is merged immediately, but the messages may be on the
+            // former leader.
             if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
                 effectsByKey
                         .computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
@@ -217,7 +219,10 @@ final class ClusterEventDetector {
         }
     }
 
-    /** The node that started last, because a rolling upgrade has reached it first. If possible not the subject, which may be stopping. */
+    /**
+     * Picks the reporting node: the last one to start, which a rolling upgrade has already reached. Avoids the subject,
+     * which may be stopping.
+     */
     private static @Nullable NodeName chooseReporter(ClusterImage image, NodeName subject) {
         return image.nodes().values().stream()
                 .filter(ClusterNode::isLive)
@@ -231,7 +236,7 @@ final class ClusterEventDetector {
         return !bursts.isEmpty();
     }
 
-    /** Ends the bursts that have paused, or have lasted too long. Queues that are gone by now do not count. */
+    /** Turns bursts that have gone quiet or lasted too long into events. Queues that no longer exist are omitted. */
     List<Event> drainFinishedBursts(ClusterImage image, long nowMillis) {
         List<Event> events = new ArrayList<>();
         for (Key key : List.copyOf(bursts.keySet())) {

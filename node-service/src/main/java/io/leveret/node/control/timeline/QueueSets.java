@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Sums up any number of queues for one entry, by vhost, so that each user can be shown their own. Pure. */
+/** Summarises the queues of a timeline entry by vhost, so that each user sees only their own vhosts. Deterministic. */
 final class QueueSets {
     static final int MAX_SETS = 100;
     private static final int MAX_NAMES = 5;
 
-    /** Sets beyond so many have only a count. */
+    /** Only this many sets list queue names. The rest have just a count. */
     private static final int MAX_SETS_WITH_NAMES = 20;
 
     private QueueSets() {}

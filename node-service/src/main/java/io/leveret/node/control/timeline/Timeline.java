@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's copy of the timeline: see docs/operating/timeline.md. It is not in the Raft log, so it also takes entries without a
- * majority, and none of its faults reaches the broker. Any thread. A worker does everything for the threads that must not block.
- * Bound: {@link TimelineLog}, and {@link #MAX_QUEUED_TASKS} tasks.
+ * This node's copy of the timeline: see docs/operating/timeline.md. It is not stored in the Raft log, so it accepts
+ * entries without a majority, and its failures never affect the broker. Thread-safe. Callers that must not block hand
+ * their work to a worker thread. Bound: {@link TimelineLog}, and {@link #MAX_QUEUED_TASKS} tasks.
  */
 public final class Timeline implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
@@ -44,7 +44,7 @@ public final class Timeline implements AutoCloseable {
     private static final long MIN_STEP_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int ID_BYTES = 16;
 
-    /** @param clusterId the id of the cluster, which keeps out the entries of a node that has joined another one */
+    /** @param clusterId the cluster id, used to reject entries from a node that has joined another cluster */
     public record Dependencies(
             Path file,
             String clusterId,
@@ -53,7 +53,7 @@ public final class Timeline implements AutoCloseable {
             NodeClock clock,
             Randomness randomness) {}
 
-    /** The place of an entry in the timeline, which it gets before its action has any effect. */
+    /** An entry's sort order and time, assigned before its action takes effect. */
     public record EntryPosition(long order, long timeMillis) {}
 
     private final Dependencies dependencies;
@@ -70,7 +70,7 @@ public final class Timeline implements AutoCloseable {
     private long nextPullMillis;
     private long nextSaveMillis;
 
-    /** Reads the file. The store must not have started. */
+    /** Loads the timeline file. Must be called before the metadata store starts. */
     public Timeline(Dependencies dependencies, FaultHandler faultHandler) {
         this.dependencies = dependencies;
         this.store = dependencies.store();
@@ -96,7 +96,7 @@ public final class Timeline implements AutoCloseable {
         return UUID.nameUUIDFromBytes(bytes).toString();
     }
 
-    /** Adds an entry, and blocks until the running nodes have it, for a second at most. */
+    /** Adds an entry, and blocks for up to a second until the running nodes have received it. */
     public void record(TimelineEntry entry) {
         log.add(entry);
         worker.wakeUp();
@@ -109,7 +109,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** Records a change of settings that this node has made by itself. Blocks as {@link #record} does. */
+    /** Records a settings change that this node made automatically. Blocks like {@link #record}. */
     public void recordSettingsChange(Action action) {
         EntryPosition position = nextPosition();
         Result result = new Result(Result.DONE, null, null, null);
@@ -124,7 +124,7 @@ public final class Timeline implements AutoCloseable {
                 List.of()));
     }
 
-    /** Records that this node stops as planned. Blocks as {@link #record} does. */
+    /** Records a planned stop of this node. Blocks like {@link #record}. */
     public void recordStopping() {
         record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), List.of()));
     }
@@ -138,7 +138,7 @@ public final class Timeline implements AutoCloseable {
         });
     }
 
-    /** Takes the entries of another node. */
+    /** Merges entries received from another node. */
     public void merge(TimelinePage page) {
         if (page.cluster().equals(dependencies.clusterId()) && !page.entries().isEmpty()) {
             page.entries().forEach(log::add);
@@ -146,7 +146,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** @param cursor the {@link TimelinePage#next} of the page before, or anything else for the first page */
+    /** @param cursor the {@link TimelinePage#next} of the previous page; any other value returns the first page */
     public TimelinePage pageAfter(String cursor) {
         String sequence = cursor.startsWith(cursorPrefix) ? cursor.substring(cursorPrefix.length()) : "";
         TimelineLog.Slice slice = log.readAfter(sequence.matches("[0-9]{1,18}") ? Long.parseLong(sequence) : 0);
@@ -158,7 +158,7 @@ public final class Timeline implements AutoCloseable {
         return log.newestFirst();
     }
 
-    /** The tasks only pile up while the disk hangs, and the other nodes record the same events. */
+    /** Queues a task. Overflow, only possible in a disk stall, is dropped: other nodes record the same events. */
     private void enqueue(Runnable task) {
         if (tasks.offer(task)) {
             worker.wakeUp();
@@ -184,7 +184,7 @@ public final class Timeline implements AutoCloseable {
         List<ClusterEventDetector.Event> detectedEvents = eventDetector.onCommand(appliedCommand, nowMillis());
         recordEvents(detectedEvents);
         if (!detectedEvents.isEmpty()) {
-            // This node, or another one, may have been away.
+            // Pull now, because this node or another one may have missed entries while it was down.
             nextPullMillis = nowMillis();
         }
     }
@@ -244,7 +244,7 @@ public final class Timeline implements AutoCloseable {
                 : Math.max(MIN_STEP_DELAY_NANOS, TimeUnit.MILLISECONDS.toNanos(nextPullMillis - nowMillis()));
     }
 
-    /** Before this process is up, its metadata may name nodes that have left long ago. */
+    /** Pulls only once this process is up, because until then its metadata may list nodes that left long ago. */
     private void pull() {
         ClusterNode localNode = store.cluster().node(store.localNode());
         if (localNode != null && localNode.boot() == store.boot()) {
@@ -269,7 +269,7 @@ public final class Timeline implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(dependencies.clock().nanoTime());
     }
 
-    /** Stores what is left. */
+    /** Stops the worker, and saves the pending entries. */
     @Override
     public void close() {
         worker.close();

@@ -21,13 +21,14 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Keeps a log on disk: see docs/internals/formats.md. The other nodes have the same entries, so a corrupt line is skipped, and
- * a write that fails is repeated. One thread, which it blocks. Bound: {@link #MAX_BYTES} on disk, and one page more.
+ * Persists the timeline log: see docs/internals/formats.md. Other nodes have the same entries, so corrupt lines are
+ * skipped, and failed writes are retried. Blocking, and not thread-safe. Bound: {@link #MAX_BYTES} on disk, plus one
+ * page.
  */
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
-    /** Twice what the three topics hold, so that the file is seldom rewritten. */
+    /** Twice the capacity of the three topics, so that the file is rarely rewritten. */
     static final int MAX_BYTES = 6 * TimelineLog.MAX_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;
@@ -89,7 +90,7 @@ final class TimelineFile {
         }
     }
 
-    /** Writes what the log has taken since the last call. */
+    /** Writes the entries that were added to the log since the last call. */
     void save() {
         try {
             TimelineLog.Slice slice = log.readAfter(lastSavedSequence);
@@ -97,7 +98,7 @@ final class TimelineFile {
                 return;
             }
             boolean canAppend = !isCorrupt && !slice.hasMore() && (!Files.exists(path) || Files.size(path) < MAX_BYTES);
-            // A write that fails may leave half a line.
+            // Assume corruption until the write succeeds, because a failed write may leave a partial line.
             isCorrupt = true;
             if (canAppend) {
                 append(slice);

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The entries that a node has. Two logs that got the same entries have the same, in whatever order they came. Pure. Any thread.
- * Bound: {@link #MAX_ENTRIES} and {@link #MAX_BYTES} for each topic.
+ * A node's timeline entries, in memory. Logs that receive the same entries converge, regardless of arrival order.
+ * Deterministic. Thread-safe. Bound: {@link #MAX_ENTRIES} and {@link #MAX_BYTES} per topic.
  */
 final class TimelineLog {
     static final int MAX_ENTRIES = 2_000;
 
-    /** As JSON. */
+    /** Maximum size of a topic's entries, measured as JSON. */
     static final int MAX_BYTES = 2 << 20;
 
     private static final int PAGE_BYTES = 256 << 10;
@@ -28,10 +28,10 @@ final class TimelineLog {
             .thenComparing(TimelineEntry::id)
             .thenComparing(entry -> entry.author().node());
 
-    /** @param sequence counts the entries that this log has taken */
+    /** @param sequence the entry's local sequence number, in order of arrival */
     private record StoredEntry(TimelineEntry entry, long sequence, int bytes) {}
 
-    /** @param last the number of the last entry in it, or the one that was asked for */
+    /** @param last the sequence number of the last entry, or the requested one if the slice is empty */
     record Slice(List<TimelineEntry> entries, long last, boolean hasMore) {}
 
     private static final class Topic {
@@ -45,13 +45,13 @@ final class TimelineLog {
     private long lastSequence;
     private long lastOrder;
 
-    /** The order of an entry that begins now. It follows all known entries, even those of a clock that is ahead. */
+    /** Assigns a new entry's sort order, after all known entries, even those from a clock that is ahead. */
     synchronized long nextOrder(long timeMillis) {
         lastOrder = Math.max(timeMillis, lastOrder + 1);
         return lastOrder;
     }
 
-    /** Several nodes record the same event. The version that sorts first stays. */
+    /** Adds an entry. If several nodes record the same event, the version that sorts first is kept. */
     synchronized void add(TimelineEntry entry) {
         StoredEntry existing = byId.get(entry.id());
         if (existing != null) {
@@ -84,7 +84,7 @@ final class TimelineLog {
         topic.bytes -= stored.bytes();
     }
 
-    /** A page of the entries that were taken after the one with this number. */
+    /** Returns a page of the entries that arrived after the given sequence number. */
     synchronized Slice readAfter(long sequence) {
         List<TimelineEntry> entries = new ArrayList<>();
         long last = sequence;

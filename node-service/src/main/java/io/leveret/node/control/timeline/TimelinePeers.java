@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies entries between the nodes. A new entry is pushed at once. What a node has missed, it pulls from each of the others.
- * A node of release 1.0.0 answers both with 404. Any thread. Bound: one pull for each node.
+ * Replicates timeline entries between nodes. New entries are pushed immediately, and each node pulls missed entries
+ * from all the others. Release 1.0.0 responds to both with 404. Thread-safe. Bound: one pull per node.
  */
 final class TimelinePeers {
     private static final Logger LOG = LoggerFactory.getLogger(TimelinePeers.class);
@@ -35,7 +35,7 @@ final class TimelinePeers {
         this.peers = peers;
     }
 
-    /** Completes when all running nodes have answered or failed. */
+    /** Pushes entries to all running nodes. Completes when each has responded or failed. */
     CompletableFuture<?> push(String clusterId, List<TimelineEntry> entries) {
         byte[] body = Json.toBytes(new TimelinePage(clusterId, entries, "", false));
         return CompletableFuture.allOf(store.cluster().otherLiveNodes(store.localNode()).stream()
@@ -44,7 +44,7 @@ final class TimelinePeers {
                 .toArray(CompletableFuture[]::new));
     }
 
-    /** Begins to fetch what is new from each running node. */
+    /** Starts fetching new entries from each running node. */
     void pull(Consumer<TimelinePage> pageConsumer) {
         for (NodeName node : store.cluster().otherLiveNodes(store.localNode())) {
             if (pullsInFlight.add(node)) {

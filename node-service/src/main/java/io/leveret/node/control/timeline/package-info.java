@@ -1,4 +1,4 @@
-/** The cluster's timeline: each node records what it serves and sees, and has a copy of what the others record. */
+/** The cluster's timeline: each node records its own requests and events, and copies those of the others. */
 @NullMarked
 package io.leveret.node.control.timeline;
 

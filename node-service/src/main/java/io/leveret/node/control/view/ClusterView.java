@@ -46,11 +46,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The cluster as this node sees it: the metadata, and the reports of the nodes that are up. */
+/** This node's view of the cluster: the metadata, and the reports of the live nodes. */
 public final class ClusterView {
-    /** A node that does not answer within this time is left out of a list. */
+    /** Nodes that do not respond within this time are omitted from listings. */
     private static final long REPORT_TIMEOUT_MILLIS = 3_000;
-    /** A list may be out of date by this much, so that it does not fail. */
+    /** How long to wait for current metadata before falling back to the local image. */
     private static final long METADATA_TIMEOUT_MILLIS = 1_000;
 
     private final ControlContext context;
@@ -62,9 +62,9 @@ public final class ClusterView {
     }
 
     /**
-     * The requested queues.
+     * Selects the queues and metric history to report.
      *
-     * @param windows the figures whose earlier values are wanted
+     * @param windows the history window for each metric group whose samples are requested
      */
     public record Selection(
             @Nullable VhostName vhost, @Nullable QueueName queue, Map<Window.Figures, Window> windows) {
@@ -74,10 +74,13 @@ public final class ClusterView {
             this(vhost, queue, Map.of());
         }
 
-        /** Each sample repeats about twelve figures, so this many make an answer of some 25 MB. */
+        /** Each sample contains about twelve values, so this many produce a response of about 25 MB. */
         private static final int MAX_LISTED_SAMPLES = 50_000;
 
-        /** For a list: as {@link #withSamples(ControlRequest)}, but without the windows that would make it too large. */
+        /**
+         * Like {@link #withSamples(ControlRequest)}, but drops windows that would make a list of this many objects too
+         * large.
+         */
         public Selection withSamples(ControlRequest request, int objectCount) {
             Map<Window.Figures, Window> allowedWindows =
                     new HashMap<>(withSamples(request).windows());
@@ -85,7 +88,7 @@ public final class ClusterView {
             return new Selection(vhost, queue, allowedWindows);
         }
 
-        /** The same queues, with the earlier values that the query asks for. */
+        /** Returns this selection with the sample windows requested in the query string. */
         public Selection withSamples(ControlRequest request) {
             Map<Window.Figures, Window> requestedWindows = new EnumMap<>(Window.Figures.class);
             for (Window.Figures metricGroup : Window.Figures.values()) {
@@ -120,10 +123,10 @@ public final class ClusterView {
         return context;
     }
 
-    /** The metadata. It is up to date if that is quick, else it is what this node has applied. */
+    /** Returns the current metadata if it can be confirmed quickly, and otherwise the locally applied image. */
     public ClusterImage image() {
         if (!context.store().hasMajority()) {
-            // Nobody would answer, and a page that shows the incident asks many times.
+            // Without a majority the read would only time out, and the UI makes many such calls during an incident.
             return context.store().cluster();
         }
         try {
@@ -139,19 +142,19 @@ public final class ClusterView {
         }
     }
 
-    /** The policy matchers of a vhost. */
+    /** Returns the policy matcher for a vhost. */
     public static PolicyMatcher policyMatcher(ClusterImage image, VhostName vhost) {
         return new PolicyMatcher(
                 image.definitions().policies(vhost).values(),
                 image.definitions().operatorPolicies(vhost).values());
     }
 
-    /** The report of this node alone. */
+    /** Builds this node's own report. */
     public CompletableFuture<NodeReport> localReport(Set<Part> parts, Selection selection) {
         if (parts.contains(Part.TOTALS)) {
             Set<Part> expandedParts = new HashSet<>(parts);
             expandedParts.remove(Part.TOTALS);
-            // The totals do not need the exchanges. But nobody else reads them regularly, for their rates.
+            // The totals do not need the exchanges, but their rates require regular reads, and this is the only one.
             expandedParts.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
             return localReport(expandedParts, selection).thenApply(Totals::summarize);
         }
@@ -173,7 +176,7 @@ public final class ClusterView {
         });
     }
 
-    /** The report of this node about some queues, with the faults of all. */
+    /** Builds this node's report on the given queues, including the failures of all queues. */
     public CompletableFuture<NodeReport> localReport(Collection<QueuePlacement> queues) {
         List<QueueFault> faults = faults(Selection.ALL);
         return buildReport(Set.of(Part.QUEUES), queues, Selection.ALL)
@@ -215,15 +218,15 @@ public final class ClusterView {
                 .toList();
     }
 
-    /** The reports of all live nodes, without those that do not answer. */
+    /** Collects the reports of all live nodes, omitting those that do not respond. */
     public List<NodeReport> reports(Set<Part> parts, Selection selection) {
         return collectFromLiveNodes(localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
     /**
-     * The answers of all live nodes to a question about their queues, without those that do not answer.
+     * Posts a query to all live nodes and collects the responses, omitting nodes that do not respond.
      *
-     * @param local the answer of this node
+     * @param local this node's own response
      */
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
@@ -273,14 +276,14 @@ public final class ClusterView {
                 response -> Json.MAPPER.readValue(response, NodeReport.class));
     }
 
-    /** The answers to several requests, in the same order. Null for those that fail or take too long. */
+    /** Waits for the responses and returns them in order, with null for each request that failed or timed out. */
     static <T> List<@Nullable T> awaitResponses(List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
         List<@Nullable T> responses = new ArrayList<>();
         try {
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                     .get(timeoutMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // The answers that have arrived are used.
+            // Use the responses that have arrived.
         } catch (InterruptedException e) {
             Interruption.restore();
         }
@@ -299,17 +302,19 @@ public final class ClusterView {
                 : new HandlerResponse(response.status(), Json.parse(response.body()), Map.of());
     }
 
-    /** The answer of another node to an optional question; null when it does not arrive soon. */
+    /** Sends a best-effort GET to another node. Returns null if it fails or times out. */
     public @Nullable JsonNode tryGet(NodeName node, String path) {
         return tryGetAll(List.of(node), path).get(node);
     }
 
-    /** The live nodes besides this one. */
     public List<NodeName> otherLiveNodes() {
         return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 
-    /** This node's items, and then those that the other nodes list at the path. Nodes that do not answer soon are left out. */
+    /**
+     * Returns the local items, followed by those that the other nodes list at the path. Nodes that time out are
+     * omitted.
+     */
     public <T> List<T> collectFromAllNodes(Collection<T> local, String path, Class<T> type) {
         List<T> items = new ArrayList<>(local);
         for (JsonNode response : tryGetAll(otherLiveNodes(), path).values()) {
@@ -318,7 +323,7 @@ public final class ClusterView {
         return items;
     }
 
-    /** Like {@link #tryGet}, for several nodes at once. Nodes that do not answer soon are left out. */
+    /** Like {@link #tryGet}, for several nodes in parallel. Nodes that time out are omitted. */
     public Map<NodeName, JsonNode> tryGetAll(Collection<NodeName> nodes, String path) {
         List<NodeName> orderedNodes = List.copyOf(nodes);
         List<CompletableFuture<@Nullable JsonNode>> futures = new ArrayList<>();
@@ -336,7 +341,7 @@ public final class ClusterView {
         return responsesByNode;
     }
 
-    /** These parts, from a recent reading if the request allows that. */
+    /** Returns the given parts, plus {@code RECENT} if the request accepts cached statistics. */
     public static Set<Part> recentIfAllowed(ControlRequest request, Part... parts) {
         Set<Part> result = new HashSet<>(List.of(parts));
         if (request.flag("recent")) {
@@ -345,7 +350,7 @@ public final class ClusterView {
         return result;
     }
 
-    /** The parts that a query names. */
+    /** Parses a comma-separated list of report parts, ignoring unknown names. */
     public static Set<Part> parseParts(String list) {
         return Arrays.stream(list.split(","))
                 .map(name -> name.toUpperCase(Locale.ROOT))

@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     private static final String UNREACHABLE_PORTS_PATH = "/node/process/unreachable-ports";
 
-    /** Without the other ports, two nodes still replicate and vote. */
+    /** The protocols needed to replicate and vote. Failures of other ports do not count as a broken link. */
     private static final Set<String> ESSENTIAL_PROTOCOLS = Set.of("link", "Raft");
 
-    /** A probe of a port that drops packets takes three seconds. */
+    /** Probing a port that drops packets takes three seconds. */
     private static final long MAX_PROBE_MILLIS = 5_000;
 
-    /** The reports of all live nodes, with nothing but their links. */
+    /** Collects reports from all live nodes that contain only their link status. */
     public List<NodeReport> reports() {
         return cluster.reports(Set.of(), Selection.ALL);
     }
@@ -40,17 +40,18 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
     }
 
     /**
-     * Either end of a link can report it. Releases before 1.2.0 report none.
+     * Builds the connectivity from reports. Either end may report a broken link. Releases before 1.2.0 report none.
      *
-     * @param reports those of all nodes that have responded
+     * @param reports the reports of all nodes that responded
      */
     public Connectivity fromReports(List<NodeReport> reports) {
         return combine(reports, new TreeMap<>());
     }
 
     /**
-     * Also has every node probe the ports of the others, as a check before maintenance must. This finds a link that broke a moment
-     * ago, and a blocked Raft port between two followers, which only the next election would use.
+     * Like {@link #read}, but every node also probes the others' ports, as required before maintenance. This finds a
+     * link that has only just broken, and a blocked Raft port between two followers, which only the next election would
+     * use.
      */
     public Connectivity readAndProbe() {
         List<NodeName> live = liveNodes();
@@ -95,7 +96,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         return image.isLive(node) && cluster.context().store().cluster().isLive(node);
     }
 
-    /** Sorted by node, so that every node takes the cause of a link from the same probe. */
+    /** Starts a probe on each node. Sorted by node, so that all nodes report the same cause for a broken link. */
     private Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probe(List<NodeName> nodes) {
         Map<String, CompletableFuture<@Nullable List<BrokenLink>>> probes = new TreeMap<>();
         String path = UNREACHABLE_PORTS_PATH + "?peers="

@@ -8,7 +8,7 @@ import io.leveret.node.metrics.QueueReport;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Consumers in the form of the API: the data of their channels, with the state from their queues. */
+/** Builds the API's consumer views by combining channel data with the state reported by the queues. */
 public final class ConsumerViews {
     private ConsumerViews() {}
 
@@ -27,7 +27,7 @@ public final class ConsumerViews {
         QueueName name = QueueName.of(view.queue().vhost(), view.queue().name());
         QueueReport queue = queues.report(name);
         boolean isSingleActive = queues.isSingleActive(name);
-        // A queue without a report counts its consumers as active.
+        // If the queue has no report, its consumers are assumed to be active.
         boolean isActive = queue == null
                 || queue.activeConsumers().isEmpty()
                 || queue.activeConsumers().contains(consumer.consumerId());

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The publishes to each exchange, from the reports of the nodes. */
+/** Publish statistics per exchange, aggregated from the nodes' reports. */
 public final class ExchangeStats {
     private final List<NodeReport> reports;
     private final Map<ExchangeName, MessageStats> byExchange = new HashMap<>();
@@ -32,12 +32,12 @@ public final class ExchangeStats {
         }
     }
 
-    /** The statistics of an exchange; null when nothing was published to it. */
+    /** Returns an exchange's statistics, or null if nothing was published to it. */
     public @Nullable MessageStats stats(ExchangeName exchange) {
         return byExchange.get(exchange);
     }
 
-    /** The publishes of each open channel. */
+    /** Returns the publish statistics of each open channel that has published to the exchange. */
     public List<ExchangeView.Incoming> incoming(ExchangeName exchange) {
         List<ExchangeView.Incoming> list = new ArrayList<>();
         for (NodeReport node : reports) {

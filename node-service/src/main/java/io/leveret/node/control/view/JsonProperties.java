@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Message properties as JSON objects: {@code {"delivery_mode": 2, "headers": {…}}}. */
+/** Converts message properties to and from JSON objects: {@code {"delivery_mode": 2, "headers": {…}}}. */
 public final class JsonProperties {
     private static final int PERSISTENT = 2;
 
@@ -30,7 +30,7 @@ public final class JsonProperties {
         return MessageProperties.of(header).deliveryMode() == PERSISTENT;
     }
 
-    /** The encoded properties. A value of a wrong type is refused, unknown members are ignored. */
+    /** Encodes properties in the wire format. Rejects values of the wrong type, and ignores unknown fields. */
     public static byte[] toBytes(JsonNode json) {
         MessagePropertiesBuilder builder = MessageProperties.builder();
         for (Property property : Property.values()) {
@@ -55,7 +55,7 @@ public final class JsonProperties {
 
     private static Map<String, Object> headers(JsonNode value) {
         if (value.isArray() && value.isEmpty()) {
-            return Map.of(); // some clients write an empty object so
+            return Map.of(); // some clients encode an empty object as []
         }
         if (!value.isObject()) {
             throw ControlApiException.badRequest(List.of("not_an_object", Property.HEADERS.externalName()));
@@ -99,7 +99,7 @@ public final class JsonProperties {
         return json;
     }
 
-    /** A value of a field table in the types of JSON. */
+    /** Converts a field table value to JSON-compatible types. */
     private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> converted = new LinkedHashMap<>();

@@ -20,7 +20,7 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
         }
-        // The direct request will probably time out, but the relays may be too old to help.
+        // The direct request will probably time out, but try it too: the relays may run a release that cannot relay.
         return firstNonNull(orNull(direct), relay(node, method, path, body));
     }
 

@@ -13,14 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Counts the queues that each policy of a vhost matches, and those that it applies to, in one pass. Pure. */
+/** Counts the queues that each policy of a vhost matches, and those that it applies to, in one pass. Deterministic. */
 public final class PolicyUsages {
     private final Map<String, PolicyDefinition> policies;
 
-    /** The number of queues for each list of matching policies. The first of a list applies. */
+    /**
+     * The number of queues for each distinct list of matching policies. The first policy in a list is the one applied.
+     */
     private final Map<List<String>, Integer> counts = new HashMap<>();
 
-    /** @param policies by name: the policies, or the operator policies, which compete by the same rules */
+    /** @param policies the policies or operator policies, by name; both follow the same precedence rules */
     public PolicyUsages(Map<String, PolicyDefinition> policies, Collection<QueueDefinition> queues) {
         this.policies = policies;
         PolicyMatcher matcher = new PolicyMatcher(policies.values(), List.of());

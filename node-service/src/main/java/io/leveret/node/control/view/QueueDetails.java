@@ -12,10 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The answer for a single queue: its view, and beside its fields the traffic. */
+/** The response for a single queue: the fields of its view, merged with those of its traffic. */
 public record QueueDetails(
         @JsonUnwrapped QueueView queue, @JsonUnwrapped QueueTraffic traffic) {
-    /** Sums up the traffic of all nodes. */
+    /** Aggregates the queue's traffic from the reports of all nodes. */
     public static QueueDetails of(QueueView queue, List<NodeReport> reports) {
         Map<ExchangeReference, MessageStats> byExchange = new LinkedHashMap<>();
         List<QueueTraffic.Deliveries> deliveries = new ArrayList<>();

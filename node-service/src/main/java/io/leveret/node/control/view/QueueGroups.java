@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sorts all queues into {@link QueueGroup}s. It makes one view for each group, and asks no queue. Pure. */
+/** Groups all queues into {@link QueueGroup}s. Builds one view per group, and queries no queue. Deterministic. */
 public final class QueueGroups {
     private QueueGroups() {}
 
-    /** What the queues of a group have in common. */
+    /** The attributes shared by all queues in a group. */
     private record GroupKey(
             Flags flags,
             @Nullable String policy,
@@ -33,7 +33,10 @@ public final class QueueGroups {
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
-    /** Most values of arguments are left out, because each queue may have its own routing key for dead letters. */
+    /**
+     * A queue's flags and argument names. Most argument values are excluded, because each queue may have its own
+     * dead-letter routing key.
+     */
     private record Flags(
             QueueKind kind,
             boolean isDurable,
@@ -54,7 +57,7 @@ public final class QueueGroups {
         }
     }
 
-    /** A placement without the numbers that identify it and its replicas. */
+    /** A placement with the ids of the queue and its replicas removed, so that equivalent placements are equal. */
     private record PlacementShape(
             @Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
         static PlacementShape of(QueuePlacement placement) {

@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Queues in the form of the API. */
+/** Builds the API's queue views. */
 public final class QueueViews {
     private final ClusterImage image;
     private final SafetyAnalysis safety;
@@ -44,10 +44,10 @@ public final class QueueViews {
     private final boolean hasMajority;
     private final Map<QueueName, QueueReport> reports = new HashMap<>();
     private final Map<String, ConnectionReference> owners = new HashMap<>();
-    /** What is wrong with the copies of each queue, by node. */
+    /** The replica failures of each queue, by node. */
     private final Map<QueueName, Map<String, QueueFault>> faults = new HashMap<>();
 
-    /** @param nodeReports the reports of all nodes that have responded, or none if they were not asked */
+    /** @param nodeReports the reports of all nodes that responded; empty if they were not queried */
     public QueueViews(ClusterView cluster, ClusterImage image, List<NodeReport> nodeReports) {
         this.image = image;
         this.safety = new SafetyAnalysis(image);
@@ -67,7 +67,7 @@ public final class QueueViews {
         }
     }
 
-    /** A fault of the placement shows at the leader, unless that has one of its own. */
+    /** Records a failure. A placement failure is attributed to the leader, unless the leader has its own failure. */
     private void addFault(String node, QueueFault fault) {
         QueueName queue = QueueName.of(fault.vhost(), fault.name());
         Map<String, QueueFault> byNode = faults.computeIfAbsent(queue, key -> new HashMap<>());
@@ -89,7 +89,7 @@ public final class QueueViews {
         return definition != null && Boolean.TRUE.equals(definition.arguments().get("x-single-active-consumer"));
     }
 
-    /** The view of a queue in a list. */
+    /** Builds the view of a queue for a listing, without consumers. */
     public QueueView view(QueueDefinition queue, Map<NodeName, MirrorProgress> progress) {
         return view(queue, progress, null);
     }
@@ -149,7 +149,9 @@ public final class QueueViews {
                 .toList();
     }
 
-    /** The node that leads the queue. Without a leader, the oldest replica that holds all of the queue. */
+    /**
+     * Returns the leader's node or, if there is no leader, the node of the oldest replica that holds the whole queue.
+     */
     private static @Nullable String currentOrLastLeader(@Nullable QueuePlacement placement) {
         if (placement == null) {
             return null;
@@ -171,14 +173,14 @@ public final class QueueViews {
         } else if (faults(placement.queue()).values().stream().anyMatch(QueueFault::isDown)) {
             return "down";
         } else if (!hasMajority) {
-            return "minority"; // as RabbitMQ says of a quorum queue; the leader may have died since
+            return "minority"; // as RabbitMQ reports for quorum queues; the leader may have died since
         }
         return progress.values().stream().anyMatch(mirror -> mirror.sync() != null && !mirror.isPaused())
                 ? "syncing"
                 : "running";
     }
 
-    /** What is wrong with the copies of a queue, by node. */
+    /** Returns the replica failures of a queue, by node. */
     Map<String, QueueFault> faults(QueueName queue) {
         return faults.getOrDefault(queue, Map.of());
     }
@@ -207,7 +209,7 @@ public final class QueueViews {
         return max;
     }
 
-    /** The members of a classic queue's storage status that have a meaning in Leveret. */
+    /** Returns the fields of a classic queue's storage status that are meaningful in Leveret. */
     private static Map<String, Object> storageStatus(
             QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
@@ -225,7 +227,7 @@ public final class QueueViews {
 
     private ReplicationView replication(QueueCondition queue, String state, Map<NodeName, MirrorProgress> progress) {
         QueuePlacement placement = queue.placement();
-        // The absent node that a queue waits for is no mirror of it.
+        // Show the down node that a leaderless queue is waiting for as its leader, not as a mirror.
         NodeName leader = placement.leader() != null
                 ? placement.leader()
                 : lastLeader(placement).filter(node -> !image.isLive(node)).orElse(null);
@@ -268,7 +270,7 @@ public final class QueueViews {
 
     private Connectivity connectivity() {
         if (!hasMajority) {
-            return Connectivity.FULLY_CONNECTED; // every verdict is "paused" anyway
+            return Connectivity.FULLY_CONNECTED; // the verdict is "paused" regardless
         }
         ConnectivityReader reader = new ConnectivityReader(cluster, image);
         return nodeReports.isEmpty() ? reader.read() : reader.fromReports(nodeReports);

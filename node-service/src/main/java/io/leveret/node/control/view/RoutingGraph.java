@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways that messages can take through one vhost: bindings, alternate exchanges and dead letters. The default
- * exchange reaches every queue, which would hide all else. So here it leads only to queues without a binding. Pure;
- * one thread.
+ * The routing graph of one vhost: bindings, alternate exchanges and dead-lettering. The default exchange reaches every
+ * queue, which would clutter the graph, so it is linked only to queues that have no binding. Deterministic. Not
+ * thread-safe.
  */
 public final class RoutingGraph {
     private static final Destination DEFAULT_EXCHANGE = exchange("");
@@ -43,7 +43,7 @@ public final class RoutingGraph {
         this.policies = policies;
     }
 
-    /** One step of a message. */
+    /** One routing step between two exchanges or queues. */
     record Hop(Destination from, Destination to, Reason reason, String key, Map<String, Object> arguments) {
         static Hop of(BindingDefinition binding) {
             return new Hop(
@@ -67,7 +67,7 @@ public final class RoutingGraph {
         return new Destination(Kind.QUEUE, name);
     }
 
-    /** All exchanges, except for predeclared ones that lead nowhere. The default exchange comes last. */
+    /** Returns all exchanges except predeclared ones without bindings. The default exchange comes last. */
     public List<Destination> exchangesInUse() {
         List<Destination> used = new ArrayList<>();
         image.exchanges(vhost).forEach((name, exchange) -> {
@@ -83,7 +83,7 @@ public final class RoutingGraph {
         return used;
     }
 
-    /** The exchanges and queues that have this text in their names. */
+    /** Returns the exchanges and queues whose names contain the given text. */
     public List<Destination> findByName(String text) {
         return Stream.concat(
                         image.exchanges(vhost).keySet().stream().map(RoutingGraph::exchange),
@@ -92,7 +92,7 @@ public final class RoutingGraph {
                 .toList();
     }
 
-    /** The type of an exchange or a queue; null when it does not exist. */
+    /** Returns the type of an exchange or queue, or null if it does not exist. */
     public @Nullable String type(Destination vertex) {
         if (vertex.kind() == Kind.EXCHANGE) {
             ExchangeDefinition exchange = image.exchanges(vhost).get(vertex.name());
@@ -121,7 +121,7 @@ public final class RoutingGraph {
                         .toList();
     }
 
-    /** The ways into an exchange or a queue that exists. */
+    /** Returns the hops that lead into an existing exchange or queue. */
     List<Hop> incoming(Destination vertex) {
         boolean isQueue = vertex.kind() == Kind.QUEUE;
         Set<BindingDefinition> bindings = isQueue
@@ -143,7 +143,7 @@ public final class RoutingGraph {
         return new Hop(DEFAULT_EXCHANGE, queue, Reason.BINDING, queue.name(), Map.of());
     }
 
-    /** The metadata have no index of the ways that are not bindings. */
+    /** Lazily indexes alternate-exchange and dead-letter hops by target, since the metadata only indexes bindings. */
     private Map<Destination, List<Hop>> indirectHopsByTarget() {
         if (indirectHopsByTarget == null) {
             indirectHopsByTarget = Stream.concat(

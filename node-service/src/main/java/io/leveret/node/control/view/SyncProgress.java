@@ -20,14 +20,14 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The progress of mirrors that are not in sync. It asks their leaders, and only if there is such a mirror. */
+/** Collects the progress of out-of-sync mirrors. Queries only the leaders that have such a mirror. */
 public final class SyncProgress {
     /** Maximum number of queues per node. Further queues are shown without progress. */
     private static final int MAX_QUEUES = 2_000;
 
     private SyncProgress() {}
 
-    /** The mirrors of a queue that this node leads, as JSON. */
+    /** JSON form of the mirror progress of a queue that this node leads. */
     record QueueProgress(String vhost, String queue, Map<String, MirrorProgress> mirrors) {}
 
     public static Map<QueueName, Map<NodeName, MirrorProgress>> collect(

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Collects as much of a {@link RoutingGraph} as one picture can show, the nearest first, and counts what it leaves
- * out. Pure; one thread. Bound: {@link #MAX_EDGES} for each direction.
+ * Walks a {@link RoutingGraph} breadth-first, collects as much as one diagram can show, and counts what it omits.
+ * Deterministic. Not thread-safe. Bound: {@link #MAX_EDGES} per direction.
  */
 public final class TopologyWalk {
     private static final int MAX_EDGES = 100;
@@ -38,15 +38,15 @@ public final class TopologyWalk {
         this.vertices = new ArrayList<>(roots);
     }
 
-    /** Ways that share one edge. */
+    /** Identifies an edge of the diagram. Hops with the same endpoints and reason share an edge. */
     private record EdgeKey(Destination from, Destination to, Reason reason) {}
 
-    /** Adds where messages go from the starts. */
+    /** Adds the vertices that receive messages from the roots. */
     public void walkDownstream() {
         walk(graph::outgoing, EdgeKey::to, outDegrees);
     }
 
-    /** Adds where the messages of the starts come from. */
+    /** Adds the vertices that route messages to the roots. */
     public void walkUpstream() {
         walk(graph::incoming, EdgeKey::from, inDegrees);
     }

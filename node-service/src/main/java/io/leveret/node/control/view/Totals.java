@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sums of statistics. */
+/** Aggregates statistics across queues, channels and nodes. */
 public final class Totals {
     private Totals() {}
 
@@ -32,7 +32,7 @@ public final class Totals {
         return sum(queues.stream().map(QueueReport::stats).toList());
     }
 
-    /** The counters of queues. Only channels count confirms and returns. */
+    /** Sums the queues' counters, and adds those that only channels record, such as confirms and returns. */
     public static MessageStats combinedStats(List<QueueReport> queues, List<MessageStats> channels) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
         counts.putAll(sumQueueStats(queues).counts());
@@ -47,7 +47,7 @@ public final class Totals {
         return new MessageStats(counts);
     }
 
-    /** The report with sums that replace its lists. */
+    /** Returns a copy of the report in which totals replace the per-object lists. */
     static NodeReport summarize(NodeReport report) {
         List<QueueReport> queues = report.queues() == null ? List.of() : report.queues();
         List<ChannelView> channels = report.channels() == null ? List.of() : report.channels();
@@ -84,7 +84,7 @@ public final class Totals {
                 report.links());
     }
 
-    /** One report without a name for each vhost. It has the sums of the lengths and counters of its queues. */
+    /** Returns one unnamed report per vhost, with the summed lengths and counters of its queues. */
     static List<QueueReport> byVhost(List<QueueReport> queues) {
         List<QueueReport> sums = new ArrayList<>();
         queues.stream()
@@ -102,7 +102,7 @@ public final class Totals {
         return sums;
     }
 
-    /** The sum over all nodes. */
+    /** Sums the totals of all nodes. */
     public static NodeTotals sum(List<NodeReport> reports) {
         NodeTotals sum = new NodeTotals(queueTotals(List.of()), new MessageStats(Map.of()), 0, 0, 0);
         for (NodeReport report : reports) {
@@ -119,7 +119,10 @@ public final class Totals {
         return sum;
     }
 
-    /** The sum over the queues, channels and consumers of some vhosts. As in RabbitMQ, it counts only the user's own clients. */
+    /**
+     * Sums the queues, channels and consumers of the visible vhosts. As in RabbitMQ, only the user's own connections
+     * and channels are counted.
+     */
     public static NodeTotals visibleTo(String user, Predicate<String> isVisible, List<NodeReport> reports) {
         List<QueueReport> queues = flatten(reports, NodeReport::queues)
                 .filter(queue -> isVisible.test(queue.vhost()))
@@ -158,7 +161,7 @@ public final class Totals {
                 a.unackedRate().plus(b.unackedRate()));
     }
 
-    /** The numbers of messages in queues. */
+    /** Sums the message counts of the queues. */
     public static QueueTotals queueTotals(List<QueueReport> queues) {
         List<QueueFigures> queueStats =
                 queues.stream().map(QueueReport::figures).toList();
@@ -171,7 +174,7 @@ public final class Totals {
                 sumRates(queueStats, QueueFigures::unackedRate));
     }
 
-    /** The sum of a counter. A missing counter counts as 0. */
+    /** Sums a counter, treating a missing value as 0. */
     public static <T> long sum(List<T> objects, Function<T, @Nullable Long> metric) {
         long sum = 0;
         for (T object : objects) {
@@ -181,7 +184,7 @@ public final class Totals {
         return sum;
     }
 
-    /** Like {@link #sum(List, Function)}, for the rates. */
+    /** Like {@link #sum(List, Function)}, for rates. */
     public static <T> Rate sumRates(List<T> objects, Function<T, @Nullable Rate> metric) {
         Rate sum = Rate.ZERO;
         for (T object : objects) {

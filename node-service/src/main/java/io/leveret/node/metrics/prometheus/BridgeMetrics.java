@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.Collections;
 import java.util.List;
 
-/** The shovels, federation links and migration bridges that this node runs. Any thread. */
+/** Writes the metrics of the shovels, federation links and migration bridges on this node. Thread-safe. */
 record BridgeMetrics(BridgeManager bridges) {
     void write(MetricSelection selection, MetricsWriter out) {
         out.general()

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The metrics of one run of the broker. They come from this node alone, so they need no majority. Any thread. */
+/** Collects the metrics of a running broker. All are node-local, so no majority is needed. Thread-safe. */
 public final class BrokerMetrics {
     private final LocalStatistics localStatistics;
     private final MetadataStore store;
@@ -35,7 +35,7 @@ public final class BrokerMetrics {
     private final BridgeMetrics bridges;
     private final StandbyMetrics standbyMetrics;
 
-    /** Begins to count. Call it when the metadata is up to date, because a log that is replayed would count again. */
+    /** Starts counting. The metadata must be up to date, or replayed log entries would be counted again. */
     public BrokerMetrics(
             LocalStatistics localStatistics,
             MetadataStore store,
@@ -57,7 +57,7 @@ public final class BrokerMetrics {
         this.mirrorMetrics = new MirrorMetrics(store, replicas, placementCounts);
     }
 
-    /** Asks the event loops, and blocks until they have answered. */
+    /** Collects statistics from the event loops, and blocks until all have responded. */
     Scrape scrape(MetricSelection selection, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
         var connections = clients.connections().toCompletableFuture();

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** The metrics of the connections and channels of this node, wherever their queues are led. Any thread. */
+/** Writes the metrics of this node's connections and channels, wherever their queues are led. Thread-safe. */
 record ClientMetrics(ClientTotals totals) {
     private static final Labels AMQP_LABELS = Labels.of("protocol", LoginAttempts.AMQP);
 
-    /** The counts of a channel for one exchange or queue. */
+    /** A channel's counters for one exchange or queue. */
     private record ChannelCounts<T>(ChannelStatistics channel, T counts) {}
 
     void write(Scrape scrape, MetricsWriter out) {
@@ -28,7 +28,7 @@ record ClientMetrics(ClientTotals totals) {
     }
 
     private void writeConnections(List<ConnectionStatistics> connections, MetricsWriter out) {
-        // RabbitMQ calls the label of a connection "channel", too.
+        // RabbitMQ also uses the label "channel" for connections.
         Function<ConnectionStatistics, Labels> labels = statistics -> Labels.of("channel", statistics.name());
         out.general().gauge("rabbitmq_connections", "Open connections", connections.size());
         out.family(MetricFamily.CONNECTION_COARSE_METRICS)

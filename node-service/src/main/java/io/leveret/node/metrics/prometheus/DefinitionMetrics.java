@@ -7,7 +7,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 
-/** The metrics of the cluster's vhosts and exchanges. Any thread. */
+/** Writes the metrics of the cluster's vhosts and exchanges. Thread-safe. */
 final class DefinitionMetrics {
     private DefinitionMetrics() {}
 

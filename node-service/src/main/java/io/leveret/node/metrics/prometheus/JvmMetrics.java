@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of the Java virtual machine and of the log, from Micrometer. They are set up by the first scrape, so that a
- * start does not wait for them. Collections and lines of the log are counted from then on. Any thread.
+ * JVM and logging metrics from Micrometer. They are initialised by the first scrape, so that they do not delay startup.
+ * Garbage collections and log events are only counted from then on. Thread-safe.
  */
 final class JvmMetrics implements AutoCloseable {
     private @Nullable PrometheusMeterRegistry registry;
@@ -35,7 +35,7 @@ final class JvmMetrics implements AutoCloseable {
 
     private PrometheusMeterRegistry bind() {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        // promtool objects to these names.
+        // These names fail promtool's checks.
         meters.config()
                 .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
                 .meterFilter(MeterFilter.denyNameStartsWith("system"));

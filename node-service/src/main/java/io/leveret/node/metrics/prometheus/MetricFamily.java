@@ -23,7 +23,7 @@ enum MetricFamily {
     VHOST_STATUS,
     EXCHANGE_NAMES,
     EXCHANGE_BINDINGS,
-    // These three are empty. They are known so that a scrape configuration that names them still works.
+    // These three are empty, and exist only so that scrape configurations that name them still work.
     RA_METRICS,
     CHANNEL_PROCESS_METRICS,
     AUTH_ATTEMPT_DETAILED_METRICS,

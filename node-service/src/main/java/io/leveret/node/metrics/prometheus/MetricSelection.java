@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a request asks for.
+ * The metrics and the output form that a scrape request selects.
  *
- * @param vhosts empty: all
+ * @param vhosts empty for all vhosts
  */
 record MetricSelection(Form form, Set<MetricFamily> families, Set<String> vhosts) {
     static final MetricSelection SUMS = new MetricSelection(Form.SUMS, Set.of(MetricFamily.values()), Set.of());
@@ -16,11 +16,11 @@ record MetricSelection(Form form, Set<MetricFamily> families, Set<String> vhosts
             new MetricSelection(Form.PER_OBJECT, Set.of(MetricFamily.values()), Set.of());
 
     enum Form {
-        /** One series for all queues, channels or connections of the node. */
+        /** One aggregated series over all queues, channels or connections of the node. */
         SUMS,
-        /** A series for each of them. */
+        /** One series per queue, channel or connection. */
         PER_OBJECT,
-        /** The same under other names, so that Prometheus can keep them beside the sums. */
+        /** Per-object series under different names, so that Prometheus can store them alongside the aggregates. */
         DETAILED
     }
 

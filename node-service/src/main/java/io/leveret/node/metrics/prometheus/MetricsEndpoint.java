@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A port on which a node serves its metrics.
  *
- * @param path begins with a slash and does not end with one; empty for the root
- * @param isPerObject whether the path itself has a series for each object in place of the sums
- * @param tls null: plain HTTP. With authorities, clients must show a certificate
+ * @param path starts with a slash and does not end with one; empty for the root
+ * @param isPerObject whether the base path serves per-object series instead of aggregates
+ * @param tls null for plain HTTP. If it includes CA certificates, clients must present a certificate
  */
 public record MetricsEndpoint(
         InetSocketAddress address,
@@ -18,7 +18,7 @@ public record MetricsEndpoint(
         boolean isPerObject,
         @Nullable TlsFiles tls,
         List<String> tlsVersions) {
-    /** The name of the protocol in lists of listeners. */
+    /** The protocol name that is shown in listener listings. */
     public String protocol() {
         return tls == null ? "http/prometheus" : "https/prometheus";
     }

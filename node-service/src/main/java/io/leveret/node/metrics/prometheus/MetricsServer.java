@@ -19,14 +19,15 @@ import org.springframework.boot.web.server.WebServer;
 import org.springframework.boot.web.server.WebServerException;
 
 /**
- * The HTTP servers for metrics. They ask for no password, so they share no thread and no socket with the control API.
- * One thread. Bound: {@link #MAX_CONCURRENT_SCRAPES} requests at a time, and {@link #MAX_SOCKETS} connections, for each port.
+ * The HTTP servers for metrics. They are unauthenticated, so they share no threads or sockets with the control API. Not
+ * thread-safe. Bound: {@link #MAX_CONCURRENT_SCRAPES} concurrent requests and {@link #MAX_SOCKETS} connections per
+ * port.
  */
 public final class MetricsServer implements AutoCloseable {
-    /** Each scrape holds the figures of all queues and channels. Further ones wait. */
+    /** Each scrape holds the statistics of all queues and channels in memory. Further requests wait. */
     private static final int MAX_CONCURRENT_SCRAPES = 3;
 
-    /** These come out of the file descriptors that the AMQP server leaves free. */
+    /** Counts against the file descriptors that the AMQP server leaves free. */
     private static final int MAX_SOCKETS = 64;
 
     private static final int IDLE_TIMEOUT_MILLIS = 10_000;
@@ -37,9 +38,9 @@ public final class MetricsServer implements AutoCloseable {
     /**
      * Opens the ports.
      *
-     * @param brokerMetrics the metrics of the broker, while it runs
-     * @param setAsideCount the number of messages that the node has set aside, if it is known
-     * @throws IllegalStateException when a port is taken, or a certificate cannot be used
+     * @param brokerMetrics supplies the broker's metrics while it is running
+     * @param setAsideCount supplies the number of messages that the node has set aside, if known
+     * @throws IllegalStateException if a port is in use, or a certificate is unusable
      */
     public MetricsServer(
             List<MetricsEndpoint> endpoints,

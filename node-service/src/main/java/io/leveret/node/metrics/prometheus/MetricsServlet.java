@@ -18,9 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of Prometheus, in any state of the broker. Any thread. */
+/** Serves Prometheus scrapes, in any broker state. Thread-safe. */
 final class MetricsServlet extends HttpServlet {
-    /** Prometheus gives up after 10 seconds, and should hear the reason before. */
+    /** Shorter than Prometheus's timeout of 10 seconds, so that it receives the error message. */
     private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(8);
 
     private final MetricsEndpoint endpoint;

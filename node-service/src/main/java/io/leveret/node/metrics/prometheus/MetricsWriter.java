@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes metrics in the text format of Prometheus, as far as a {@link MetricSelection} asks for them and in its form. One
- * thread. Bound: the series of one metric, because each is written before the next is made.
+ * Writes the metrics of a {@link MetricSelection} in the Prometheus text format. Not thread-safe. Bound: the series of
+ * one metric, because each metric is written before the next is built.
  */
 final class MetricsWriter {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsWriter.class);
@@ -39,41 +39,41 @@ final class MetricsWriter {
         this.out = out;
     }
 
-    /** Metrics that every form has, under the same names. */
+    /** Returns a section that is included in every output form, under the same names. */
     Section always() {
         return new Section(true, false);
     }
 
-    /** Metrics without a family, which the detailed form therefore leaves out. */
+    /** Returns a section for metrics without a family, which the detailed form omits. */
     Section general() {
         return new Section(!selection.isDetailed(), false);
     }
 
-    /** Metrics that belong to each of these families. */
+    /** Returns a section that is included if any of the given families is selected. */
     Section family(MetricFamily... families) {
         return new Section(selection.hasAny(families), selection.isDetailed());
     }
 
-    /** Metrics that are the same on all nodes. Only the detailed form has them. */
+    /** Returns a section for metrics that are the same on all nodes. Only the detailed form includes it. */
     Section clusterWide(MetricFamily family) {
         return new Section(selection.isDetailed() && selection.hasAny(family), false);
     }
 
-    /** How many series were left out so far, because their object could not give them. */
+    /** The number of series omitted so far because computing them failed. */
     int failures() {
         return failures;
     }
 
-    /** Makes one series. If that fails, the others are still written. */
+    /** Builds one series. A failure is counted, and does not prevent the others from being written. */
     private void tryBuildSeries(String metric, Object subject, Runnable series) {
         Throwable failure = FaultIsolation.runCatching(series);
-        // One fault may concern every object, at every scrape.
+        // Log only the first failure, because one bug may affect every object in every scrape.
         if (failure != null && ++failures == 1) {
             LOG.error("cannot compute the metric {} for {}, so the scrape omits it", metric, subject, failure);
         }
     }
 
-    /** @throws UncheckedIOException when the client has left */
+    /** @throws UncheckedIOException if the client has disconnected */
     void write(MetricSnapshots metrics) {
         try {
             FORMAT.write(out, metrics);
@@ -82,7 +82,7 @@ final class MetricsWriter {
         }
     }
 
-    /** Metrics that are selected together. Those that are not selected write nothing. */
+    /** A group of metrics that are selected together. An unselected section writes nothing. */
     final class Section {
         private final boolean isSelected;
         private final boolean usesDetailedNames;
@@ -92,14 +92,14 @@ final class MetricsWriter {
             this.usesDetailedNames = usesDetailedNames;
         }
 
-        /** Metrics with a value for each of these objects, which the form of sums joins into one. */
+        /** Starts metrics with one series per object. The aggregated form combines them into a single series. */
         <T> Rows<T> perObject(Collection<T> objects, Function<T, Labels> labels) {
             boolean isAggregated = selection.form() == MetricSelection.Form.SUMS;
             return new Rows<>(
                     this, isSelected ? objects : List.of(), isAggregated ? each -> Labels.EMPTY : labels, isAggregated);
         }
 
-        /** Metrics that keep their labels in every form. */
+        /** Starts metrics that keep their labels in every form. */
         <T> Rows<T> labelled(Collection<T> rows, Function<T, Labels> labels) {
             return new Rows<>(this, isSelected ? rows : List.of(), labels, false);
         }
@@ -116,7 +116,7 @@ final class MetricsWriter {
             return counter(name, help, Map.of(Labels.EMPTY, value));
         }
 
-        /** RabbitMQ gives some metrics no type. */
+        /** Writes an untyped metric, for compatibility with those that RabbitMQ exports without a type. */
         Section untyped(String name, String help, Labels labels, boolean isSet) {
             return emit(UnknownSnapshot.builder()
                     .name(exportedName(name))
@@ -157,7 +157,7 @@ final class MetricsWriter {
         }
     }
 
-    /** Metrics with a series for each row. A row whose value is NaN has none. */
+    /** Writes metrics with one series per row. Rows whose value is NaN are omitted. */
     final class Rows<T> {
         private final Section section;
         private final List<T> rows = new ArrayList<>();
@@ -179,7 +179,7 @@ final class MetricsWriter {
             return gauge(name, help, value, Double::sum);
         }
 
-        /** @param combiner makes one value of two, for a figure whose sum would mean nothing */
+        /** @param combiner combines two values, for metrics whose sum would be meaningless */
         Rows<T> gauge(String name, String help, ToDoubleFunction<T> value, BinaryOperator<Double> combiner) {
             section.gauge(name, help, series(name, value, combiner));
             return this;
@@ -190,7 +190,7 @@ final class MetricsWriter {
             return this;
         }
 
-        /** @param total the sum with the objects that are gone: Prometheus takes a counter that falls for a restart */
+        /** @param total the sum including removed objects, because Prometheus treats a decreasing counter as a reset */
         Rows<T> counter(String name, String help, ToDoubleFunction<T> value, double total) {
             section.counter(name, help, isAggregated ? Map.of(Labels.EMPTY, total) : series(name, value, Double::sum));
             return this;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Leveret's own metrics: how safe the messages are. Any thread. */
+/** Writes Leveret's own metrics on replication and data safety. Thread-safe. */
 record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCounts placementCounts) {
     /** How far one mirror is behind its leader. */
     private record Lag(QueueMetricsSnapshot queue, NodeName node, long messages, long bytes, boolean isSynchronising) {
@@ -32,7 +32,7 @@ record MirrorMetrics(MetadataStore store, LocalReplicas replicas, PlacementCount
                             mirror.isSynchronising());
                 }
             }
-            // Without a session, all that is known is whether the mirror has what was committed.
+            // Without a session, the only information is whether the mirror has everything that was committed.
             return queue.placement().isInSync(node)
                     ? new Lag(queue, node, queue.replication().uncommittedEvents(), 0, false)
                     : new Lag(queue, node, queue.messages(), queue.bytes(), false);

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The metrics of the node itself: who it is, its resources, its disk, and what comes and goes. Any thread. */
+/** Writes node-level metrics: identity, alarms, resources, disk I/O, churn and logins. Thread-safe. */
 record NodeMetrics(
         LocalStatistics localStatistics, ConnectionRegistry clients, Journal journal, Authenticator authenticator) {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -167,7 +167,7 @@ record NodeMetrics(
                 .counter("rabbitmq_queues_declared_total", "Declarations of queues, new or not", queues.declared())
                 .counter("rabbitmq_queues_created_total", "Queues created with their leader here", queues.created())
                 .counter("rabbitmq_queues_deleted_total", "Queues deleted with their leader here", queues.deleted());
-        // A series must exist before its first increase, or Prometheus misses that.
+        // Export zero rows, because Prometheus misses the first increase of a series that did not exist before.
         List<LoginAttempts.Row> attempts =
                 new ArrayList<>(authenticator.attempts().protocols());
         attempts.add(new LoginAttempts.Row(null, null, LoginAttempts.AMQP, 0, 0));

@@ -9,7 +9,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts changes of leaders and mirrors. Each counts on the node that leads the queue after it. Any thread. */
+/** Counts promotions and in-sync set changes, each on the node that leads the queue afterwards. Thread-safe. */
 final class PlacementCounts implements MetadataListener {
     private final NodeName self;
     private final LongAdder inSyncJoins = new LongAdder();

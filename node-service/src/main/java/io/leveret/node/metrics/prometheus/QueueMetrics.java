@@ -8,9 +8,9 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The metrics of the queues that this node leads. So a sum over all nodes counts each queue once. Any thread. */
+/** Writes the metrics of locally led queues, so a sum over all nodes counts each queue once. Thread-safe. */
 record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
-    /** There is one kind of queue: a quorum queue is a mirrored one. */
+    /** All queues report the classic type, because quorum queues are implemented as mirrored queues. */
     static final Labels QUEUE_TYPE_LABELS = Labels.of("queue_type", "rabbit_classic_queue");
 
     void write(Scrape scrape, MetricsWriter out) {

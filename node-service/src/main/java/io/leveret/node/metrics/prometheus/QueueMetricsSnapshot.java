@@ -6,9 +6,9 @@ import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 
 /**
- * A queue that this node leads, at the time of a scrape.
+ * A snapshot of a queue that this node leads, taken for a scrape.
  *
- * @param consumerCapacity the part of the time in which no message waited for a consumer
+ * @param consumerCapacity the fraction of time in which no message was waiting for a consumer
  */
 record QueueMetricsSnapshot(
         QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {
@@ -32,7 +32,7 @@ record QueueMetricsSnapshot(
         return stats.readyBytes() + stats.unackedBytes();
     }
 
-    /** As in the HTTP API, bodies in memory count for ready messages first. */
+    /** As in the HTTP API, in-memory bodies are attributed to ready messages first. */
     long readyInMemory() {
         return Math.min(stats.ready(), stats.messagesInMemory());
     }

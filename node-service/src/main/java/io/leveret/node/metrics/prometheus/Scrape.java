@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the event loops have answered for one request, of the vhosts that it selects.
+ * The statistics collected from the event loops for one request, limited to the selected vhosts.
  *
  * @param abandoned the number of messages on each abandoned replica of this node
  */

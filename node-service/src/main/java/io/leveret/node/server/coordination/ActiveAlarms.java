@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The alarms that are on, by node. Pure. */
+/** The active alarms of each node, as bit masks. Deterministic. */
 final class ActiveAlarms {
     static final int MEMORY = 1;
     static final int DISK = 2;
-    /** The node is suspended, because its disk hangs. This blocks no publisher: its queues move to other nodes. */
+    /** The node is suspended because its disk hangs. This does not block publishers: its queues move to other nodes. */
     static final int SUSPENDED = 4;
 
     private final Map<NodeName, Integer> byNode = new HashMap<>();
@@ -31,17 +31,14 @@ final class ActiveAlarms {
         }
     }
 
-    /** Removes a node and its alarms. */
     void remove(NodeName node) {
         byNode.remove(node);
     }
 
-    /** The alarms of a node as bits. */
     int alarmsOf(NodeName node) {
         return byNode.getOrDefault(node, 0);
     }
 
-    /** The nodes with this alarm. */
     Set<NodeName> nodesWith(int alarm) {
         return byNode.entrySet().stream()
                 .filter(entry -> (entry.getValue() & alarm) != 0)
@@ -49,7 +46,7 @@ final class ActiveAlarms {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The reason why publishers are blocked, in the words of RabbitMQ; null when they are not. */
+    /** Returns RabbitMQ's reason text for blocking publishers, or null if they are not blocked. */
     @Nullable
     String blockReason() {
         int combined = byNode.values().stream().reduce(0, (a, b) -> a | b);

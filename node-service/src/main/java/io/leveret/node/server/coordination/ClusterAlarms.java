@@ -25,10 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The alarms of all nodes. A client may publish here to a queue on any node, so publishers are blocked on every node
- * until the last alarm is cleared. Each node sends its alarms to each peer when they change, and when a link is
- * established. The alarms of a peer are removed when its link ends. A frame is one byte. All state belongs to the
- * executor.
+ * Tracks the alarms of all nodes. A client may publish to a queue on any node, so publishers are blocked on every node
+ * until the last alarm clears. Each node sends its alarms, as a one-byte frame, to each peer when they change and when
+ * a link is established. A peer's alarms are removed when its link closes. Owned by the executor.
  */
 public final class ClusterAlarms implements PeerService, PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterAlarms.class);
@@ -52,7 +51,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         this.replicas = replicas;
     }
 
-    /** Starts to exchange alarms with the other nodes. Called once. */
+    /** Starts exchanging alarms with the other nodes. Called once. */
     public void listenTo(PeerTransport transport) {
         transport.register(PeerServiceId.ALARMS, this);
         transport.addListener(this);
@@ -71,8 +70,8 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     }
 
     /**
-     * Which processes are alive, where one that is suspended does not count. Then the placement controller reports it
-     * as down, although it answers heartbeats. Any thread.
+     * Returns a view of the liveness that excludes suspended nodes, so that the placement controller reports them as
+     * down although they still respond to heartbeats. May be called from any thread.
      */
     public Liveness excludingSuspended(Liveness liveness) {
         return new Liveness() {
@@ -99,12 +98,12 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         };
     }
 
-    /** From now on the alarms of this node cause events. Called before there are any. */
+    /** Publishes this node's alarms as broker events. Must be called before any alarm is raised. */
     public void publishEvents(BrokerEvents brokerEvents) {
         events = brokerEvents;
     }
 
-    /** From now on the timeline has the alarms of this node. Called before there are any. */
+    /** Records this node's alarms in the timeline. Must be called before any alarm is raised. */
     public void recordTo(Timeline target) {
         timeline = target;
     }

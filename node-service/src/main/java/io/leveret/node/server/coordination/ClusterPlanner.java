@@ -17,10 +17,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Connects the control API to the placement controller. The controller is set when the broker starts. Before that no
- * queue moves.
- */
+/** Adapts the placement controller for the control API. No queue moves until the controller is set at broker start. */
 public final class ClusterPlanner implements ControlContext.Planner {
     private final RebalancePlanner forecast = new RebalancePlanner();
     private volatile @Nullable PlacementController controller;
@@ -70,7 +67,7 @@ public final class ClusterPlanner implements ControlContext.Planner {
         return activeController == null ? Map.of() : activeController.failures();
     }
 
-    /** See {@link PlacementController#moveLeadersToLocalNode}. */
+    /** Moves the leaders of these queues back to this node. See {@link PlacementController#moveLeadersToLocalNode}. */
     public void moveLeadersBack(List<QueueName> queues) {
         PlacementController activeController = controller;
         if (activeController != null) {

@@ -22,24 +22,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other nodes for their counts when a client needs a place under a cluster-wide limit. A node without a link,
- * or without an answer in time, counts as zero, because its clients are about to lose their connections.
+ * Queries the other nodes' connection and channel counts to enforce cluster-wide limits. A node that has no link or
+ * does not respond in time counts as zero, because its clients are about to lose their connections.
  */
 public final class ClusterUsage implements RemoteUsageProvider {
-    /** A link that is silent for longer is closed, which ends the request. Opening a connection may take as long. */
+    /**
+     * A link that is silent for longer is closed, which fails the request. Opening a connection may block this long.
+     */
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final Supplier<List<NodeName>> otherNodes;
     private volatile @Nullable PeerRequests requests;
 
-    /** @param otherNodes the other nodes of the cluster */
     public ClusterUsage(Supplier<List<NodeName>> otherNodes) {
         this.otherNodes = otherNodes;
     }
 
     /**
-     * Starts to ask the other nodes, and to answer them from these connections. The connections belong to the AMQP
-     * server, which is built with this object, so they are no argument of the constructor.
+     * Starts querying the other nodes, and serving their queries from the given registry. The registry is not a
+     * constructor argument because it belongs to the AMQP server, which depends on this object.
      */
     public void listenTo(PeerTransport transport, SerialExecutor executor, ConnectionRegistry connections) {
         requests = PeerRequests.register(
@@ -66,7 +67,7 @@ public final class ClusterUsage implements RemoteUsageProvider {
                         responses.stream().map(CompletableFuture::join).reduce(Usage.NONE, Usage::plus));
     }
 
-    /** Both names, each preceded by its length as u16. */
+    /** Encodes the user and vhost names, each prefixed with its length as u16. */
     private static ByteBuffer encodeRequest(UserName user, VhostName vhost) {
         byte[] userBytes = user.value().getBytes(StandardCharsets.UTF_8);
         byte[] vhostBytes = vhost.value().getBytes(StandardCharsets.UTF_8);
@@ -84,7 +85,7 @@ public final class ClusterUsage implements RemoteUsageProvider {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Open and pending of each kind, as i32. */
+    /** Encodes the open and pending counts of each kind as i32. */
     private static ByteBuffer handleRequest(ConnectionRegistry connections, ByteBuffer request) {
         Usage usage = connections.usage(new UserName(readName(request)), new VhostName(readName(request)));
         ByteBuffer out = ByteBuffer.allocate(6 * Integer.BYTES);

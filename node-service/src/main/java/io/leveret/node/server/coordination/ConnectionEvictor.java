@@ -16,11 +16,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Closes the connections that have lost their vhost, their user or their exclusive queues, and those of a vhost that becomes passive.
+ * Closes connections whose vhost, user or exclusive queues have been deleted, and those of a vhost that becomes
+ * passive.
  *
- * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only cut off, its
- * clients are still connected, and would wait for messages of queues that are gone. The same holds for a client that
- * cannot be sent a basic.cancel. Called on the thread that applies metadata.
+ * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only partitioned, its
+ * clients are still connected and would wait for messages from queues that no longer exist. The same applies to clients
+ * that do not support basic.cancel. Called on the thread that applies metadata.
  */
 public final class ConnectionEvictor implements MetadataListener {
     private static final String EXCLUSIVE_QUEUES_DELETED =

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets synchronised mirrors take over the queues of a silent node, long before that node is recorded as down. {@link
- * UnresponsiveNodeDetector} decides. It runs on every node, acts only on the Raft leader, and ends with its executor, which owns it.
+ * Lets synchronised mirrors take over the queues of an unresponsive node, long before it is recorded as down.
+ * {@link UnresponsiveNodeDetector} makes the decision. Runs on every node, but acts only on the Raft leader. Owned by
+ * the executor, and stops with it.
  */
 public final class EarlyFailoverMonitor {
 
@@ -44,7 +45,7 @@ public final class EarlyFailoverMonitor {
         this.detector = new UnresponsiveNodeDetector(silenceTimeout);
     }
 
-    /** @param silenceTimeout zero: queues wait until the node is down */
+    /** @param silenceTimeout how long a node may be unresponsive; zero disables early failover */
     public static void start(
             RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silenceTimeout) {
         if (!silenceTimeout.isZero()) {

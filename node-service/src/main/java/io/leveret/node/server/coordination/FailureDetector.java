@@ -16,24 +16,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process is seen while it can be heard on its link. When the link breaks, membership tells whether the process is
- * still there. Hazelcast has no authentication, so its word counts only for a process that a link has proved, and only
- * while nothing better contradicts it: its machine refuses connections, or Raft has not heard it for long.
+ * Determines which node processes are alive. A process is alive while its link is connected. If the link breaks,
+ * Hazelcast membership decides. Hazelcast is unauthenticated, so it is trusted only for a process that a link has
+ * authenticated, and only without better evidence to the contrary: a refused connection, or a long silence in Raft.
  */
 public final class FailureDetector implements Liveness, PeerListener, MembershipListener {
     private final PeerTransport transport;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Predicate<NodeName> isSilent;
-    /** The boot on the last link to each node, until that process has ended. */
+    /** The boot authenticated by the last link to each node. Removed when that process exits. */
     private final Map<NodeName, Long> authenticatedBoots = new ConcurrentHashMap<>();
 
     private final Map<NodeName, Long> exitedBoots = new ConcurrentHashMap<>();
     private volatile @Nullable Membership membership;
 
     /**
-     * Before {@link PeerTransport#setMembers} is first called.
+     * Must be created before the first call to {@link PeerTransport#setMembers}.
      *
-     * @param isSilent whether a node has not answered Raft for net_ticktime
+     * @param isSilent whether a node has not responded to Raft for net_ticktime
      */
     public FailureDetector(PeerTransport transport, Predicate<NodeName> isSilent) {
         this.isSilent = isSilent;
@@ -41,7 +41,7 @@ public final class FailureDetector implements Liveness, PeerListener, Membership
         transport.addListener(this);
     }
 
-    /** From now on membership counts, too. */
+    /** Starts taking Hazelcast membership into account. */
     public void listenTo(Membership newMembership) {
         membership = newMembership;
         newMembership.addListener(this);

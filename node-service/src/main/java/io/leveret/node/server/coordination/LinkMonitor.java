@@ -18,11 +18,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Samples this node's links. A link can be broken only while both of its nodes are live, so a restart raises no alarm.
- * Samples run on the executor, and end with it; the results are thread-safe. Bound: one entry per node.
+ * Periodically samples this node's links. A link counts as broken only while both of its nodes are live, so a restart
+ * raises no alarm. Sampling runs on the executor and stops with it; the results may be read from any thread. Bound: one
+ * entry per node.
  */
 public final class LinkMonitor implements PeerLinkStatus {
-    /** A reset connection is replaced much faster. */
+    /** Long enough to ignore a connection reset, which is repaired much faster. */
     private static final int MAJORITY_GRACE_SAMPLES = 3;
 
     private final MetadataStore store;
@@ -63,7 +64,7 @@ public final class LinkMonitor implements PeerLinkStatus {
 
     private void sample() {
         executor.schedule(this::sample, TimeUnit.MILLISECONDS.toNanos(LinkHistory.SAMPLE_MILLIS));
-        // A paused node has an outdated image, and does not know which nodes are live.
+        // A paused node's image is stale, so it cannot determine which nodes are live.
         boolean isPaused = !store.hasMajority();
         if (isPaused) {
             samplesWithoutMajority = MAJORITY_GRACE_SAMPLES;

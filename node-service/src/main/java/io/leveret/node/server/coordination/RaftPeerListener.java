@@ -4,7 +4,7 @@ import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerListener;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
 
-/** Tells the metadata which nodes can be reached, and which have ended. */
+/** Notifies the metadata store when a peer becomes reachable or its process exits. */
 public record RaftPeerListener(RatisMetadataStore store) implements PeerListener {
     @Override
     public void onLinkUp(PeerLink link) {

@@ -1,4 +1,4 @@
-/** What running nodes tell each other outside the metadata: alarms, usage, liveness, and the barrier after a declare. */
+/** State that running nodes share outside the metadata: alarms, usage counts, liveness and link health. */
 @NullMarked
 package io.leveret.node.server.coordination;
 

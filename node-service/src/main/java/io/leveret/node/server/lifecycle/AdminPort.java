@@ -8,7 +8,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.util.Map;
 
-/** The port of the admin that runs beside this node in one container. The admin opens it when it has started. Any thread. */
+/** Detects when the admin in this node's container has started, by probing its port. Thread-safe. */
 public final class AdminPort {
     private static final int POLL_MILLIS = 200;
 
@@ -22,7 +22,7 @@ public final class AdminPort {
                 new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port.isEmpty() ? 15672 : Values.port(port));
     }
 
-    /** @return whether the port has opened in about this time */
+    /** Waits for the port to open. Returns false after roughly the given timeout. */
     public boolean awaitOpen(int timeoutSeconds) throws InterruptedException {
         for (int waitedMillis = 0; !isOpen(); waitedMillis += POLL_MILLIS) {
             if (waitedMillis >= timeoutSeconds * 1000) {

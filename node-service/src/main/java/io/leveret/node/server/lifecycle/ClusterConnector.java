@@ -25,9 +25,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
 /**
- * Brings a starting broker into contact with the other nodes: Raft, links and membership. One thread, which it blocks.
+ * Connects a starting broker to the other nodes: Raft, links and membership. Blocking, and not thread-safe.
  *
- * @param closeStack takes the parts that are started here
+ * @param closeStack collects the components that are started, so that they can be closed later
  */
 public record ClusterConnector(
         ComponentSettings settings,
@@ -39,10 +39,10 @@ public record ClusterConnector(
         FaultHandler faultHandler) {
 
     /**
-     * Returns when this node has caught up with a majority, and that majority has the same history.
+     * Connects, and blocks until this node has caught up with a majority that has the same history.
      *
-     * @param restartReason completed when the data folder turns out not to fit the cluster, now or later
-     * @param aborted ends all waiting when it fails
+     * @param restartReason completed, now or later, if the data directory turns out to be inconsistent with the cluster
+     * @param aborted aborts all waiting when it completes exceptionally
      */
     public void connect(
             NodeIdentity identity,
@@ -55,7 +55,8 @@ public record ClusterConnector(
                         new RestartReason("its metadata contradicts that of " + peers, null, true)));
         transport.addListener(new RaftPeerListener(store));
 
-        // Before the links: a node that sees a new link calls this node's Raft at once, and backs off if that fails.
+        // Start Raft before the links: a peer that sees a new link calls this node's Raft immediately, and backs off on
+        // failure.
         CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
             if (failure instanceof BootCheck.BootTooLowException) {
                 restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
@@ -66,7 +67,7 @@ public record ClusterConnector(
         Roster roster = settings.roster();
         linkTo(roster);
         if (settings.config().standby() == null) {
-            // A node with a standby is alone in its cluster, and takes over sooner without this.
+            // A node with a standby is a single-node cluster, and takes over faster without Hazelcast.
             HazelcastMembership membership = new HazelcastMembership(settings.membership(identity));
             failureDetector.listenTo(membership);
             membership.start(faultHandler);

@@ -37,8 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the cluster of a node before its broker starts, and stores it as the roster. {@link ClusterSearch} decides; this
- * class asks the other nodes and the DNS. One thread, which it blocks, but any may call {@link #discoveryResponse} and {@link #waitReason()}.
+ * Finds a node's cluster before its broker starts, and stores it as the roster. This class queries the peers and DNS,
+ * and {@link ClusterSearch} makes the decision. Blocking, and not thread-safe except for {@link #discoveryResponse} and
+ * {@link #waitReason()}.
  */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
@@ -61,7 +62,7 @@ public final class ClusterJoin {
 
     private volatile String waitReason = "";
 
-    /** @param isStopRequested ends all waiting */
+    /** @param isStopRequested aborts any wait once it returns true */
     public ClusterJoin(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopRequested) {
         this.config = config;
         this.files = MemberFiles.forDataDirectory(config.dataDirectory());
@@ -71,7 +72,7 @@ public final class ClusterJoin {
         this.isStopRequested = isStopRequested;
     }
 
-    /** The cluster that the data folder belongs to; empty for a new node. */
+    /** The roster stored in the data directory, or empty for a new node. */
     public Optional<Roster> storedRoster() throws IOException {
         Optional<Roster> roster = files.roster();
         return roster.isEmpty() && MetadataDirectory.hasLog(MetadataDirectory.resolve(config.dataDirectory()))
@@ -79,7 +80,7 @@ public final class ClusterJoin {
                 : roster;
     }
 
-    /** Whether the data folder belongs to this cluster, which still has the node as a member. */
+    /** Whether the data directory belongs to the given cluster, and that cluster still lists this node. */
     public boolean isMemberOf(Roster cluster) throws IOException {
         return cluster.contains(config.nodeName())
                 && storedRoster()
@@ -87,7 +88,7 @@ public final class ClusterJoin {
                         .isPresent();
     }
 
-    /** Why {@link #findCluster} waits for other nodes; empty if it does not. */
+    /** The reason why {@link #findCluster} is waiting for other nodes, or an empty string. */
     public String waitReason() {
         return waitReason;
     }
@@ -106,7 +107,7 @@ public final class ClusterJoin {
         return new DiscoveryResponse(config.nodeName(), roster.clusterId(), roster.members());
     }
 
-    /** Returns when the node belongs to a cluster. That may take until other nodes have started. */
+    /** Blocks until the node belongs to a cluster, which may require other nodes to start first. */
     public void findCluster() throws IOException {
         waitReason = "";
         storedRoster().ifPresent(this::warnIfConfiguredPeersDiffer);
@@ -119,12 +120,11 @@ public final class ClusterJoin {
         claimDataDirectory();
     }
 
-    /** The node waits for nobody any more. */
     public void clearWaitReason() {
         waitReason = "";
     }
 
-    /** The one instance that changes claims, because it serialises that. */
+    /** The shared instance. All changes to claims must go through it, because it serialises them. */
     MemberFiles files() {
         return files;
     }
@@ -135,7 +135,7 @@ public final class ClusterJoin {
         try {
             localRoster = storedRoster();
         } catch (IOException e) {
-            return; // a reset must work with a damaged roster, too
+            return; // a reset must also work with a corrupt roster
         }
         if (localRoster.isPresent()) {
             files.leave(localRoster.get());
@@ -157,9 +157,9 @@ public final class ClusterJoin {
     }
 
     /**
-     * Notes this node as the owner of the data folder.
+     * Records this node as the owner of the data directory.
      *
-     * @throws IOException when the folder is that of another node, or a copy whose original runs
+     * @throws IOException if the directory belongs to another node, or is a copy of a running node's directory
      */
     public void claimDataDirectory() throws IOException {
 
@@ -185,7 +185,7 @@ public final class ClusterJoin {
         files.store(self);
     }
 
-    /** Does the part of a {@link NodeRenamer} that comes before the store opens. Returns false if there is none to do. */
+    /** Runs the steps of {@link NodeRenamer} that precede opening the store. Returns false if no rename is pending. */
     private boolean applyPendingRename(Owner self) throws IOException {
         RenameRequest pendingRename = files.readRenameRequest().orElse(null);
         Roster roster = storedRoster().orElseThrow();
@@ -206,7 +206,7 @@ public final class ClusterJoin {
             return false;
         }
         awaitMajorityForRename(pendingRename, roster);
-        // From here on the former name cannot use the data.
+        // From this point on, the data can no longer be used under the old name.
         files.store(self);
         Roster renamed = roster.without(pendingRename.from()).with(config.self());
         NodeRenamer.prepare(new ComponentSettings(config, renamed, "", null).metadata(config.dataDirectory()));
@@ -214,7 +214,7 @@ public final class ClusterJoin {
         return true;
     }
 
-    /** Nodes that all gave up their names at once would have no voters left. While they wait here, they can go back. */
+    /** Waits for a majority without this node, so that concurrent renames cannot leave the cluster without voters. */
     private void awaitMajorityForRename(RenameRequest pendingRename, Roster roster) throws IOException {
         int size = roster.members().size();
 
@@ -242,9 +242,10 @@ public final class ClusterJoin {
     }
 
     /**
-     * The other members look, because on a cloned machine the host name leads to the clone.
+     * Checks that no other process is running under this node's name. The probe goes through the other members, because
+     * on a cloned machine the host name resolves to the clone.
      *
-     * @throws IOException when another process answers under this node's name
+     * @throws IOException if another process responds under this node's name
      */
     void checkNoDuplicateNode(Roster roster) throws IOException {
         isCheckingForDuplicate = true;
@@ -302,7 +303,7 @@ public final class ClusterJoin {
             currentSearch.localResponse().members().forEach(address -> addresses.add(address.control()));
             addresses.remove(config.self().control());
             List<DiscoveryResponse> responses = queryPeers(addresses, problems);
-            // A silent address may be that of a cluster which exists, or of a node that starts a moment later.
+            // An unresponsive address may belong to an existing cluster, or to a node that is about to start.
             boolean canSkipUnresponsive =
                     clock.nanoTime() - deadlineNanos >= 0 && currentSearch.canFormWithout(problems.size(), responses);
             if (problems.isEmpty()
@@ -324,10 +325,10 @@ public final class ClusterJoin {
     }
 
     /**
-     * The cluster of another node. Waits for it, because scripts start all nodes at once.
+     * Fetches another node's roster. Retries until the timeout, because scripts start all nodes concurrently.
      *
-     * @param controlAddress as host:port
-     * @throws IllegalStateException when the node names none in time, or could not reach this node
+     * @param controlAddress the node's control address, as host:port
+     * @throws IllegalStateException if the node reports no cluster in time, or would be unable to reach this node
      */
     public Roster fetchRoster(String controlAddress, Duration timeout) {
         return fetchRoster(Set.of(controlAddress), timeout);
@@ -376,9 +377,10 @@ public final class ClusterJoin {
     }
 
     /**
-     * Why the other nodes cannot reach this one; empty if they may. It is no error, because a sidecar may forward to loopback.
+     * Returns a warning if the other nodes cannot reach this one because it listens on loopback. This is not an error,
+     * because a sidecar may forward to loopback.
      *
-     * @param controlAddresses their addresses, as host:port
+     * @param controlAddresses the control addresses of the other nodes, as host:port
      */
     private Optional<String> reachabilityWarning(Stream<String> controlAddresses) {
         if (!isLoopback(config.clusterInterface())) {
@@ -409,7 +411,7 @@ public final class ClusterJoin {
         }
     }
 
-    /** The control addresses behind the name in the DNS. All these nodes have the same ports. */
+    /** Resolves the discovery DNS name to control addresses, assuming that all nodes use the same port. */
     private List<String> resolveDnsPeers(List<String> problems) {
         String name = config.discovery().dnsName();
         if (name == null) {
@@ -448,7 +450,11 @@ public final class ClusterJoin {
         return majorityFinder;
     }
 
-    /** Says what the node waits for, and waits a moment. @throws IllegalStateException when the broker is stopped */
+    /**
+     * Logs the reason for waiting, and sleeps briefly.
+     *
+     * @throws IllegalStateException if the broker is being stopped
+     */
     void logAndSleep(List<String> problems) {
         String line = String.join("; ", problems);
         if (!line.equals(waitReason)) {

@@ -24,16 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a node out of its cluster without the loss of a mirrored message. The node takes part in the cluster once more,
- * but serves no clients:
+ * Removes a node from its cluster without losing mirrored messages. The node rejoins the cluster one last time, but
+ * serves no clients:
  *
  * <pre>
  * start -> wait until other nodes have its queues in sync -> hand over its leaders -> LeaveCluster -> give up its vote
  * </pre>
  *
- * <p>Several nodes may leave at once, because each votes until its last step, and the metadata checks the queues again
- * when it applies LeaveCluster. Other nodes may fail during the handover, so that a queue needs this node again. The handover
- * cannot be undone, so the caller then begins anew with another broker. One thread, which it blocks.
+ * <p>Several nodes may leave concurrently, because each keeps its vote until its last step, and the queues are checked
+ * again when LeaveCluster is applied. If other nodes fail during the handover, a queue may need this node again. The
+ * handover cannot be undone, so the caller must then retry with a new broker. Blocking, and not thread-safe.
  */
 public final class ClusterLeave {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterLeave.class);
@@ -50,13 +50,13 @@ public final class ClusterLeave {
     private List<QueueName> unmirroredQueues = List.of();
     private CompletableFuture<Boolean> pendingSyncRequests = CompletableFuture.completedFuture(true);
 
-    /** Starts the parts of a broker that other nodes see. */
+    /** Starts the broker components that communicate with other nodes. */
     @FunctionalInterface
     public interface StartupStep {
         void run() throws IOException, InterruptedException, ExecutionException;
     }
 
-    /** @param aborted ends all waiting when it fails, also that of the start */
+    /** @param aborted aborts all waiting, including during startup, when it completes exceptionally */
     public ClusterLeave(
             RatisMetadataStore store,
             LocalReplicas replicas,
@@ -70,10 +70,10 @@ public final class ClusterLeave {
     }
 
     /**
-     * Returns when no other node counts on this one.
+     * Leaves the cluster, and blocks until no other node depends on this one.
      *
-     * @return the queues that the cluster has lost, because they were not mirrored; no list if the node must begin anew
-     * @throws IllegalStateException says what was in the way when the time was over
+     * @return the unmirrored queues that the cluster has lost, or an empty Optional if the caller must retry
+     * @throws IllegalStateException on timeout, with the reason why the node could not leave
      */
     public Optional<List<QueueName>> run(StartupStep start, Duration timeout) throws IOException, InterruptedException {
         CompletableFuture<?> removed = store.voterRemoval().expectRemoval().toCompletableFuture();
@@ -125,7 +125,7 @@ public final class ClusterLeave {
         return true;
     }
 
-    /** Whether a queue has no leader, or lacks messages of this node. A queue whose leader has just moved only needs a moment. */
+    /** Whether a queue is leaderless or lacks this node's messages. A recent leader move does not count. */
     private boolean isNeededByAnyQueue() {
         return store.cluster().placements().values().stream()
                 .anyMatch(placement -> placement.isAbandoned(self)
@@ -138,7 +138,7 @@ public final class ClusterLeave {
         return otherMembers().isEmpty();
     }
 
-    /** Also those without a vote: after force_boot they return for what only this node has. */
+    /** The other members, including non-voters: after force_boot they return for data that only this node has. */
     private List<NodeName> otherMembers() {
         return Stream.concat(store.voters().stream(), store.cluster().nodes().keySet().stream())
                 .filter(node -> !node.equals(self))
@@ -147,7 +147,7 @@ public final class ClusterLeave {
                 .toList();
     }
 
-    /** Also begins to synchronise the queues that are not, because their policy may leave that to an operator. */
+    /** Returns true if no queue depends on this node. Syncs those that do, even if their policy is manual. */
     private boolean checkAndSyncQueues() {
         List<QueueName> dependentQueues = store.cluster().queuesDependingOn(self);
         if (!dependentQueues.isEmpty()) {
@@ -163,7 +163,10 @@ public final class ClusterLeave {
         return dependentQueues.isEmpty();
     }
 
-    /** A replica that was merged counts as needed until it is in sync, and its leader is elsewhere. One request at a time. */
+    /**
+     * Requests synchronisation from remote leaders, one at a time. A merged replica is needed until it is in sync, and
+     * its leader is on another node.
+     */
     private void requestSyncFromLeaders(List<QueueName> queues) {
         if (!pendingSyncRequests.isDone()) {
             return;
@@ -194,7 +197,7 @@ public final class ClusterLeave {
         return hasMajority;
     }
 
-    /** A proposal may be refused, or get no answer. The image shows what has become of it. */
+    /** Proposes the next step. Failures are ignored, because the caller polls the image for the outcome. */
     private void proposeToLeave() throws InterruptedException, ExecutionException {
         ClusterImage image = store.cluster();
         unmirroredQueues = image.placements().values().stream()

@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether the whole cluster has been down, and then deletes the non-durable exchanges. A starting node runs this before
- * its {@code NodeUp}, so nothing is deleted that a client has declared since.
+ * Detects whether the whole cluster has been down, and if so deletes the non-durable exchanges. A starting node runs
+ * this before its {@code NodeUp}, so exchanges that clients have declared since the restart are never deleted.
  *
- * <p>Each process that is recorded as live needs proof of its exit: its node links with another boot, or refuses connections. A
- * silent node may still be running, so the exchanges stay. Owned by one executor.
+ * <p>Every process that is recorded as live must be proven to have exited: its node either links with a different boot,
+ * or refuses connections. An unresponsive node may still be running, so the exchanges are then kept. Owned by one
+ * executor.
  */
 public final class ClusterRestartDetector {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRestartDetector.class);
@@ -98,7 +99,7 @@ public final class ClusterRestartDetector {
 
     private void deleteExchanges(ClusterImage image, Map<NodeName, Long> exitedBoots) {
         if (!new FeatureFlags(image).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
-            // The rule of earlier releases deletes them as the nodes come up.
+            // Without the flag, the rule of earlier releases applies, and deletes them as the nodes come up.
             result.complete(true);
             return;
         }

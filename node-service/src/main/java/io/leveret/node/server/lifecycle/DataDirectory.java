@@ -24,17 +24,17 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of a broker. It belongs to this node for good, or for as long as the node has a lease on it.
+ * A broker's data directory, which this process owns either permanently or for the duration of a lease.
  *
- * @param lease null: no other process waits for the data
+ * @param lease null if the node has no standby
  */
 public record DataDirectory(Path path, @Nullable Lease lease) {
     private static final String JOURNAL_DIRECTORY = "journal";
 
     /**
-     * Locks the folder against other processes of this machine. Closing the result also ends the lease.
+     * Locks the directory against other processes on this machine. Closing the result also releases the lease.
      *
-     * @throws IOException when another process uses the folder
+     * @throws IOException if another process is using the directory
      */
     public AutoCloseable lock() throws IOException {
         Lease currentLease = lease;
@@ -57,7 +57,7 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         }
     }
 
-    /** As {@link #lock}, for a node without a standby. */
+    /** Like {@link #lock}, for a node without a standby. */
     DirectoryLock lockWithoutLease() throws IOException {
         if (Standby.isSharedDirectory(path)) {
             throw new IOException("the data in " + path + " belongs to a node with LEVERET_STANDBY=true");
@@ -65,13 +65,13 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         return DirectoryLock.acquire(path);
     }
 
-    /** Work on the files of a broker that is closed. */
+    /** An operation on the files of a stopped broker. */
     @FunctionalInterface
     public interface IoCallable<T> {
         T run() throws IOException;
     }
 
-    /** Does the work under {@link #lockWithoutLease}. */
+    /** Runs the operation while holding the lock of {@link #lockWithoutLease}. */
     public <T> T callWithLock(IoCallable<T> operation) throws IOException {
         DirectoryLock lock = lockWithoutLease();
         try {
@@ -81,13 +81,13 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         }
     }
 
-    /** As {@link IoCallable}, without a result. */
+    /** Like {@link IoCallable}, but without a result. */
     @FunctionalInterface
     public interface IoRunnable {
         void run() throws IOException;
     }
 
-    /** As {@link #callWithLock}. */
+    /** Like {@link #callWithLock}, but without a result. */
     public void runWithLock(IoRunnable operation) throws IOException {
         callWithLock(() -> {
             operation.run();
@@ -103,13 +103,13 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         return FileTree.exists(path.resolve(JOURNAL_DIRECTORY));
     }
 
-    /** Deletes messages and metadata. Other files stay, such as the secret. The caller holds the lock. */
+    /** Deletes messages and metadata, but keeps other files such as the secret. The caller must hold the lock. */
     void reset(Randomness randomness, NodeClock clock) throws IOException {
         files().startReset();
         finishReset(randomness, clock);
     }
 
-    /** Completes a reset that was interrupted, if there was one. The caller holds the lock. */
+    /** Completes an interrupted reset, if any. The caller must hold the lock. */
     public void finishReset(Randomness randomness, NodeClock clock) throws IOException {
         if (files().isResetting()) {
             FileTree.delete(MetadataDirectory.resolve(path));
@@ -129,14 +129,14 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
                 : FileJournal.openLeased(directory, settings, clock, faultHandler, stallDetector, lease);
     }
 
-    /** Starts to write to the disk regularly, so that the deadline hears when it hangs. A lease does the same. */
+    /** Starts periodic writes so that disk stalls are detected. With a lease, its renewals serve that purpose. */
     public AutoCloseable startProbe(DiskStallDetector stallDetector, FaultHandler faultHandler) throws IOException {
         return lease == null ? DiskProbe.start(path.resolve("probe"), stallDetector, faultHandler) : () -> {};
     }
 
     /**
-     * Completes at once, or when it is certain that the next owner of the folder finds everything that was durable
-     * before this call.
+     * Completes once the directory's next owner is guaranteed to find everything that was durable before this call.
+     * Completes immediately if there is no lease.
      */
     public CompletionStage<@Nullable Void> confirmOwnership() {
         return lease == null ? CompletableFuture.completedFuture(null) : lease.confirmOwnership();

@@ -32,29 +32,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the peers about the data folder of this node before its Raft log may vote, and does what {@link VoteEligibility} decides: see
- * docs/operating/recovery.md. If another cluster has a claim on this node, it waits until that cluster serves, sets everything
- * aside, and joins it.
+ * Checks this node's data directory with its peers before its Raft log may vote, and acts on the
+ * {@link VoteEligibility}: see docs/operating/recovery.md. If another cluster has a claim on this node, it waits until
+ * that cluster is serving, sets all data aside, and joins it.
  *
- * <p>To wait here costs nothing, because the node could not serve without these peers. One thread, which it blocks, but any
- * may call {@link #onPeerContact} and {@link #startupReportFor}.
+ * <p>The wait costs no availability, because the node could not serve without these peers. Blocking, and not
+ * thread-safe except for {@link #onPeerContact} and {@link #startupReportFor}.
  */
 public final class DataDirectoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryCheck.class);
 
     private static final long ROUND_MILLIS = 200;
-    /** Once enough peers have answered, a machine that is off delays the start by this. */
+    /** How long to wait for the remaining peers once enough have responded. */
     private static final long STRAGGLER_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final NodeConfig config;
     private final ClusterJoin clusterJoin;
     private final DataDirectoryReset directoryReset;
     private final NodeClock clock;
-    /** Members that have called, because the roster may lack them or have their former address. */
+    /** Addresses of members that have contacted this node. The roster may omit them, or have a stale address. */
     private final Map<NodeName, String> callerAddresses = new ConcurrentHashMap<>();
 
     private final Set<NodeName> reportedForeignNodes = ConcurrentHashMap.newKeySet();
-    /** Release 0.3.0 calls without its address, which the roster may lack, so the start does not wait for its answer. */
+    /** Release 0.3.0 does not send its address, which the roster may lack, so startup does not wait for such a peer. */
     private volatile boolean isCalledByOlderRelease;
 
     public DataDirectoryCheck(
@@ -66,9 +66,9 @@ public final class DataDirectoryCheck {
     }
 
     /**
-     * Returns when the broker may open. The caller holds the lock of the folder.
+     * Blocks until the broker may start. The caller must hold the directory lock.
      *
-     * @throws NodeRemovedException when the cluster does not have this node any more
+     * @throws NodeRemovedException if the cluster has removed this node
      */
     public void awaitStart() throws IOException {
         while (true) {
@@ -84,7 +84,7 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** As {@link #awaitStart}, for a node that starts only to leave. Returns at the given time at the latest. */
+    /** Like {@link #awaitStart}, for a node that starts only to leave. Returns by the given deadline. */
     public void awaitStartForLeave(long deadlineNanos) throws IOException {
         checkWithPeers(clusterJoin.storedRoster().orElseThrow(), () -> clock.nanoTime() - deadlineNanos >= 0);
     }
@@ -112,7 +112,7 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** Returns false if it has ended early. */
+    /** Polls the peers until there is a verdict. Returns false if cancelled first. */
     private boolean checkWithPeers(Roster roster, DataDirectory.IoCallable<Boolean> isCancelled) throws IOException {
         MetadataSettings settings = directoryReset.metadataSettings();
         MemberState state = settings.readState();
@@ -163,7 +163,7 @@ public final class DataDirectoryCheck {
         return false;
     }
 
-    /** A damaged log does not vote: the store sets it aside. Nor has a log any voters before its first entry. */
+    /** Returns 0 for an empty log, and for a corrupt one, which the store sets aside and which never votes. */
     private static int voterCount(Path log) {
         try {
             return ForceBoot.countVoters(log);
@@ -172,7 +172,7 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /** Asks the members of a cluster again and again, each with one question at a time. */
+    /** Polls the members of a cluster, with at most one request in flight per member. */
     private final class PeerPoller {
         private final Roster roster;
         private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
@@ -182,7 +182,7 @@ public final class DataDirectoryCheck {
             this.roster = roster;
         }
 
-        /** Returns whether all have answered or refused in this round. */
+        /** Runs one round. Returns whether every request succeeded or failed within it. */
         boolean poll() {
             roster.members().forEach(address -> query(address.name(), address.control()));
             callerAddresses.forEach(this::query);
@@ -215,7 +215,7 @@ public final class DataDirectoryCheck {
             }
         }
 
-        /** Of the nodes that have metadata of this cluster. */
+        /** The responses from nodes that have metadata of this cluster. */
         Map<NodeName, PeerStartupReport> responses() {
             return Map.copyOf(responses);
         }
@@ -224,7 +224,7 @@ public final class DataDirectoryCheck {
     /**
      * See {@code MemberControl.onPeerRequest}.
      *
-     * @return whether the broker must not serve any more
+     * @return whether the broker must stop serving
      */
     public boolean onPeerContact(NodeName node, String clusterId, @Nullable String controlAddress) throws IOException {
         Roster localRoster = clusterJoin.storedRoster().orElse(null);

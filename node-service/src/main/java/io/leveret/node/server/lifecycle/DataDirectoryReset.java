@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The changes to a data folder by which a node gives up its metadata, or all its data. None of them loses a message that
- * {@link ReplicaRetentionPolicy} wants kept. The caller holds the lock of the folder, and no broker is open. One thread, which it blocks.
+ * Discards a node's metadata, or all of its data, without losing messages that {@link ReplicaRetentionPolicy} requires
+ * to be kept. The caller must hold the directory lock, and the broker must be stopped. Blocking, and not thread-safe.
  */
 public final class DataDirectoryReset {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryReset.class);
@@ -65,7 +65,6 @@ public final class DataDirectoryReset {
                 .metadata(config.dataDirectory());
     }
 
-    /** What the metadata in the folder says. */
     public StoredMetadata readStoredMetadata() throws IOException {
         return clusterJoin.storedRoster().isEmpty()
                 ? StoredMetadata.NONE
@@ -73,9 +72,9 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Empties the folder on an operator's command.
+     * Empties the directory on an operator's command.
      *
-     * @param previousMetadata what the folder said before the node left its cluster
+     * @param previousMetadata the stored metadata from before the node left its cluster
      */
     public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previousMetadata) throws IOException {
         List<SetAsideQueue> setAsideQueues = mode == MemberControl.ResetMode.SAVING
@@ -90,9 +89,9 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Sets everything aside, and makes the next start join a cluster as an empty node.
+     * Sets all messages aside, so that the next start joins the given cluster as an empty node.
      *
-     * @param knownMetadata tells names of queues that the stored metadata may have lost
+     * @param knownMetadata supplies queue names that the stored metadata may have lost
      */
     void resetAndRejoin(Roster cluster, StoredMetadata knownMetadata, String reason) throws IOException {
         StoredMetadata localMetadata = knownMetadata.image().isFormed()
@@ -140,10 +139,10 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Prepares the next start of a broker that must start again.
+     * Prepares the data directory for a broker restart.
      *
      * @param knownMetadata see {@link #resetAndRejoin}
-     * @param messageCounts the number of messages in each stream of the journal
+     * @param messageCounts the number of messages in each journal stream
      */
     public void prepareRestart(RestartReason restartReason, StoredMetadata knownMetadata, Map<Long, Long> messageCounts)
             throws IOException {

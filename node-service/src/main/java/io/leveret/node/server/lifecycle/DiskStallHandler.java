@@ -7,16 +7,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends this node while its disk hangs, so that its queues move to nodes whose disks answer. No step needs the disk:
+ * Suspends this node while its disk is stalled, so that its queues fail over to healthy nodes. No step needs the disk:
  *
  * <pre>
- * the disk hangs   -> the node gives up the Raft leadership, closes its clients, and tells the other nodes
- *                  -> the Raft leader records it as down, and its queues get their next leaders
- * the disk answers -> the node catches up with the metadata, proposes that it is up, and serves again
+ * the disk stalls   -> the node gives up Raft leadership, disconnects its clients, and notifies the other nodes
+ *                   -> the Raft leader records it as down, and its queues get new leaders
+ * the disk recovers -> the node catches up with the metadata, proposes NodeUp, and serves again
  * </pre>
  *
- * <p>When the other nodes are no majority without this one, nothing could move. Then the node continues, and what needs
- * the disk waits. Any thread.
+ * <p>If the other nodes do not form a majority without this one, no queue can fail over. The node then keeps running,
+ * and operations that need the disk block. Thread-safe.
  */
 public final class DiskStallHandler implements DiskStallDetector.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStallHandler.class);
@@ -45,7 +45,7 @@ public final class DiskStallHandler implements DiskStallDetector.Listener {
                         : "the disk responds again, so this node returns to the cluster");
     }
 
-    /** Whether this node serves no clients because of its disk. */
+    /** Whether this node refuses clients because its disk is stalled. */
     public boolean isSuspended() {
         return isSuspended;
     }

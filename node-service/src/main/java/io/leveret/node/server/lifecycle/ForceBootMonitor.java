@@ -35,21 +35,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows forced starts for one run of a broker: see docs/operating/recovery.md. Its thread looks once a second:
+ * Monitors the effects of force_boot while a broker runs: see docs/operating/recovery.md. Its thread checks once a
+ * second:
  *
  * <pre>
- * no majority, and others serve in a newer generation -> {@link #leftBehind} completes
- * a new majority, and they do -------------------------> the same: those left behind may be a majority of their own
- * a majority, and others serve without this node ------> an error in the log: the cluster is split
- * a replica is merged after a return ------------------> the report says so
- * a member is down ------------------------------------> it is called, in case it serves another cluster
- * the cluster has two voters --------------------------> a warning in the log
+ * no majority, and others serve in a newer generation    -> {@link #leftBehind} completes
+ * a new majority, and others serve in a newer generation -> the same: nodes left behind may form a majority
+ * a majority, and others serve without this node         -> logs an error: the cluster is split
+ * a replica is merged after this node returns            -> updates the report
+ * a member is down                                       -> contacts it, in case it serves another cluster
+ * the cluster has two voters                             -> logs a warning
  * </pre>
  */
 public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-    /** In looks. The first question loads an HTTP client, which must not slow down the failover. */
+    /** Delays the first request to a down member, because loading the HTTP client must not slow down a failover. */
     private static final int CHECKS_BEFORE_CONTACTING_ABSENT = 2;
 
     private final RatisMetadataStore store;
@@ -65,7 +66,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     /** Null until the node is up. */
     private volatile @Nullable ForceBootReport report;
 
-    /** Whether this node has looked for a survivor since it got its majority. */
+    /** Whether this node has searched for a force-booted survivor since it gained its majority. */
     private volatile boolean isSettled;
 
     private boolean isFirstCheck = true;
@@ -108,7 +109,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         return leftBehind;
     }
 
-    /** The answer to the question of a {@link MajorityFinder}. */
+    /** Builds the response to a peer's {@link MajorityFinder} request. */
     public MajorityReport majorityReportFor(NodeName requester) throws IOException {
         if (!store.hasMajority() || store.raftLeader() == null) {
             throw new IOException("this node has no majority");
@@ -127,7 +128,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 ForceBoot.formerReplicas(settings.folder(), requester));
     }
 
-    /** Starts the replicas of a node that has caught up. On the thread of the start. */
+    /** Starts the replicas once the node has caught up. Runs on the startup thread. */
     public void startReplicas(
             ClusterLeave.StartupStep reconcileReplicas, ClusterLeave.StartupStep nodeUp, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
@@ -147,7 +148,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         try {
             ForceBootReport current = report;
             if (!store.hasMajority()) {
-                // Most starts have their majority before the second look.
+                // Skip the first check: most nodes have a majority before the second.
                 if (!isFirstCheck) {
                     findSurvivor();
                 }
@@ -183,7 +184,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         return responses.join();
     }
 
-    /** Returns false if this node is left behind although it has a majority. A majority of two voters lacks nobody. */
+    /** Returns false if this node was left behind despite its majority, which is impossible with two voters. */
     private boolean confirmNotLeftBehind() throws IOException {
         if (store.voters().size() > 2) {
             findSurvivor();
@@ -193,7 +194,10 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         return isCurrent;
     }
 
-    /** A node stays with its own generation while a settled node of that serves. Of the others, the survivor knows most. */
+    /**
+     * Searches for a node that serves in a newer generation, and prefers the one with the newest and most complete
+     * state. Does nothing while a settled node of this node's own generation is serving.
+     */
     private void findSurvivor() throws IOException {
         MemberState state = settings.readState();
         if (!state.hasLog() || state.forcedBootRemovals() != null) {
@@ -208,7 +212,8 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                     .filter(report -> report.generation() > localGeneration)
                     .max(Comparator.comparingInt(MajorityReport::generation)
                             .thenComparingInt(report -> report.formerCopies().size()))
-                    // A node that was up learns it again at its next start, when it has counted its messages anew.
+                    // A node that was already up rediscovers the survivor at its next start, after recounting its
+                    // messages.
                     .ifPresent(survivor -> leftBehind.complete(new RestartReason(
                             survivor.node() + " went on without this node after force_boot",
                             report == null ? survivor : null,
@@ -222,7 +227,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         }
         for (MajorityReport each : queryPeers(store.voters(), response -> false)) {
             if (each.generation() < store.cluster().generation() && !each.isSettled() && report != null) {
-                continue; // it is about to find this node, and to return
+                continue; // that node is about to discover this one, and rejoin
             }
             if (each.generation() != store.cluster().generation()
                     || !each.voters().contains(store.localNode().value())) {
@@ -234,7 +239,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     }
 
     private void warnIfTwoVoters() {
-        // A third member that returns as a learner has no vote for a moment.
+        // A third member that rejoins as a learner is briefly without a vote.
         boolean hasTwoVoters =
                 store.voters().size() == 2 && store.cluster().addresses().size() <= 2;
         if (hasTwoVoters && !hadTwoVoters) {
@@ -244,7 +249,10 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         hadTwoVoters = hasTwoVoters;
     }
 
-    /** A node that lost its disk, and whose settings name no other node, founds a cluster of its own. The question tells it of this one. */
+    /**
+     * Contacts the members that are down. A node that lost its disk, and has no peers configured, forms a new cluster.
+     * This request informs it of its original one.
+     */
     private void contactAbsentMembers() {
         ClusterImage image = store.cluster();
         List<MemberAddress> absent = image.addresses().values().stream()

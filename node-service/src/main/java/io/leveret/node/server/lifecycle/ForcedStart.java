@@ -22,14 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first start after force_boot. The survivor takes over every queue of which it has a replica:
+ * Runs the first start after force_boot, in which the survivor takes over every queue that it has a replica of:
  *
  * <pre>
- * NodeDown of the others -> its own NodeUp -> ForceLeader where a policy would wait -> ForgetNode, if ordered -> report
+ * NodeDown for the others -> own NodeUp -> ForceLeader where a policy would wait -> ForgetNode, if requested -> report
  * </pre>
  *
- * <p>In this order each promotion is a lossy one. So all other replicas are abandoned, whatever the survivor's metadata said
- * of them, and are merged when they return. An interrupted start repeats all steps. One thread, which it blocks.
+ * <p>This order makes every promotion lossy. All other replicas are therefore abandoned, regardless of their state in
+ * the survivor's metadata, and are merged when they return. An interrupted start repeats all steps. Blocking, and not
+ * thread-safe.
  */
 final class ForcedStart {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStart.class);
@@ -38,7 +39,7 @@ final class ForcedStart {
     private final MetadataSettings settings;
     private final CompletableFuture<?> aborted;
 
-    /** @param aborted ends all waiting when it fails */
+    /** @param aborted aborts all waiting when it completes exceptionally */
     ForcedStart(RatisMetadataStore store, MetadataSettings settings, CompletableFuture<?> aborted) {
         this.store = store;
         this.settings = settings;
@@ -46,9 +47,9 @@ final class ForcedStart {
     }
 
     /**
-     * Starts the replicas, by force if that was ordered.
+     * Starts the replicas, by force if force_boot was requested.
      *
-     * @param nodeUp returns when the metadata has this node as up
+     * @param nodeUp blocks until the metadata records this node as up
      */
     void run(ClusterLeave.StartupStep nodeUp, RecoveredMessageCounts recoveredCounts)
             throws IOException, InterruptedException, ExecutionException {

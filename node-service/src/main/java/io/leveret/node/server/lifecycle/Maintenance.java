@@ -23,14 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does this node's part while the metadata has it as draining: it refuses new clients, and closes the connections of the
- * others at a pace. The placement moves the leaders away. This class asks for them back when the node is revived.
- * Owned by its executor.
+ * Implements maintenance mode on this node. While the node is draining, it refuses new clients, and closes existing
+ * connections at a limited rate. The placement controller moves the leaders away, and this class requests them back
+ * when the node is revived. Owned by its executor.
  */
 public final class Maintenance implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
     private static final String CLOSE_REASON = "Node was put into maintenance mode";
-    /** The other nodes must take each client that leaves, with its handshake and its declarations. */
+    /** Limits the rate at which the other nodes must absorb reconnecting clients and their declarations. */
     private static final int MAX_CLOSES_PER_TICK = 20;
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -39,7 +39,7 @@ public final class Maintenance implements MetadataListener {
     private final ConnectionRegistry connections;
     private final ClusterPlanner planner;
     private final SerialExecutor executor;
-    /** Connections that were told to close. A client that does not answer must not hold up the others. */
+    /** Connections that are already closing. Skipped, so that an unresponsive client does not delay the rest. */
     private final Set<String> closingConnections = new HashSet<>();
 
     private List<QueueName> previouslyLedQueues = List.of();
@@ -54,7 +54,7 @@ public final class Maintenance implements MetadataListener {
         this.executor = executor;
     }
 
-    /** Ends the maintenance of the former run, because scripts for RabbitMQ count on a restart to do that. */
+    /** Ends any maintenance mode left from the previous run, because RabbitMQ scripts expect a restart to do so. */
     public CompletionStage<?> start() {
         store.addListener(this);
         return clearPreviousDrain();

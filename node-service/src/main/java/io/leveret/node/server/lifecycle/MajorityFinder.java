@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the nodes of this cluster that serve with a majority. It uses the control API, because Raft reaches only nodes of
- * one generation. It logs once for each node that it and this one are in different clusters. Any thread.
+ * Finds the nodes of this cluster that are serving with a majority. Uses the control API, because Raft only reaches
+ * nodes of the same generation. Logs once for each member that serves a different cluster. Thread-safe.
  */
 public final class MajorityFinder {
     private static final Logger LOG = LoggerFactory.getLogger(MajorityFinder.class);
@@ -37,9 +37,10 @@ public final class MajorityFinder {
     }
 
     /**
-     * Asks the members, except this node and the given ones. Completes within some seconds, and never fails.
+     * Queries all members except this node and the excluded ones. Completes within a few seconds, and never fails.
      *
-     * @param isSufficient such an answer is the whole result, so that nobody waits for a machine that is off
+     * @param isSufficient a response that matches becomes the whole result, which avoids waiting for hosts that are
+     *     down
      */
     public CompletableFuture<List<MajorityReport>> query(
             Roster roster, Set<NodeName> excluded, Predicate<MajorityReport> isSufficient) {
@@ -60,7 +61,7 @@ public final class MajorityFinder {
         return result;
     }
 
-    /** A node that is alone asks nobody, and needs no HTTP client. */
+    /** Creates the HTTP client lazily, because a single node never needs one. */
     public synchronized DiscoveryClient client() {
         if (client == null) {
             client = new DiscoveryClient(config.secret(), clock, randomness, config.isTlsRequired());

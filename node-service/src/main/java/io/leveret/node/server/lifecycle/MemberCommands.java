@@ -31,37 +31,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a node enters and leaves its cluster on an operator's command, and what it tells other nodes. Any thread. */
+/** Implements the commands to join and leave a cluster, and handles peers' membership queries. Thread-safe. */
 public final class MemberCommands implements MemberControl {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCommands.class);
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONTACT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The process, which owns the broker. */
+    /** The process that owns the broker. */
     public interface Host {
-        /** Null while there is none. */
         @Nullable
         OpenBroker broker();
 
-        /** Runs a command, and keeps the broker from starting meanwhile. Refuses unless it is stopped. */
+        /** Runs a command while preventing the broker from starting. Fails unless the broker is stopped. */
         <T> T runWhileStopped(Command<T> command);
 
-        /** Opens a broker for one attempt of {@link ClusterLeave}. Within {@link #runWhileStopped}. */
+        /** Starts a broker for one {@link ClusterLeave} attempt. Must be called within {@link #runWhileStopped}. */
         Optional<List<QueueName>> tryToLeave(Duration timeout) throws IOException, InterruptedException;
     }
 
-    /** The parts of a broker that answer other nodes, also while it starts. */
+    /** The broker components that serve requests from other nodes, even during startup. */
     public interface OpenBroker {
         RatisMetadataStore store();
 
         ForceBootMonitor forceBootMonitor();
 
-        /** Completes when the broker must be closed and started again. Others may complete it. A blocked start fails. */
+        /** Completed, possibly by the caller, when the broker must be restarted. This aborts a blocked startup. */
         CompletableFuture<RestartReason> restartReason();
     }
 
-    /** Work of an operator's command. */
     @FunctionalInterface
     public interface Command<T> {
         T run() throws IOException, InterruptedException;
@@ -99,7 +97,8 @@ public final class MemberCommands implements MemberControl {
     public void forceBoot() {
         host.runWhileStopped(() -> {
             Optional<Roster> localRoster = clusterJoin.storedRoster();
-            // It waits only for the cluster that claims it. Its own may have other nodes, so it is not forced.
+            // If another cluster claims this node, only reject the claim. The node's own cluster may have other
+            // members, so it is not force-booted.
             if (localRoster.isEmpty() || !clusterJoin.files().rejectClaim(localRoster.get())) {
                 prepareForceBoot(Set.of());
             }
@@ -221,7 +220,7 @@ public final class MemberCommands implements MemberControl {
         });
     }
 
-    /** @throws IOException when the node has no log, and must not be taken for empty */
+    /** @throws IOException if the node has messages but no Raft log yet, and so must not be treated as empty */
     private boolean hasData() throws IOException {
         MemberState storedState = directoryReset.metadataSettings().readState();
         if (storedState.awaitsLog()) {
@@ -247,7 +246,7 @@ public final class MemberCommands implements MemberControl {
             clusterJoin.clearWaitReason();
             state.markStopped();
         }
-        // The peers may have objected to the log.
+        // Throws if the peers have just rejected the log.
         hasData();
         while (true) {
             Optional<List<QueueName>> lostQueues =

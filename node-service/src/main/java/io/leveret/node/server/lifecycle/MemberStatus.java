@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes this process and its cluster for cluster_status, at one moment and in any state. One thread. */
+/** Builds a snapshot of this process and its cluster for cluster_status, in any broker state. Not thread-safe. */
 public final class MemberStatus {
     private final NodeConfig config;
     private final @Nullable Roster roster;
@@ -47,7 +47,7 @@ public final class MemberStatus {
         members.forEach(address -> controlAddresses.put(address.name(), address.control()));
     }
 
-    /** @param discoveryWaitReason why the node has not found a cluster yet */
+    /** @param discoveryWaitReason the reason why the node has not found a cluster yet */
     public KnownMembers knownMembers(String state, String version, String discoveryWaitReason) {
         NodeName name = config.nodeName();
         MemberView self = new MemberView(

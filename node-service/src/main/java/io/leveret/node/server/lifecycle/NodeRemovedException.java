@@ -1,6 +1,6 @@
 package io.leveret.node.server.lifecycle;
 
-/** The node cannot start, but its process must go on, so that an operator can reset it or let it join. */
+/** Thrown at startup if the cluster has removed this node. The process stays up for a reset or a join. */
 public final class NodeRemovedException extends IllegalStateException {
 
     NodeRemovedException(String reportingNode) {

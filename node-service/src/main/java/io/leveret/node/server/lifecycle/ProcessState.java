@@ -4,18 +4,18 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * The state of the broker in this process, and whether it can serve clients. A majority that is lost or regained counts
- * only while the broker runs. Any thread.
+ * Tracks the broker's lifecycle state, and whether it can serve clients. Losing or regaining the majority only affects
+ * readiness while the broker is running. Thread-safe.
  */
 public final class ProcessState {
     private enum Phase {
         STOPPED,
-        /** Another process has the data folder. */
+        /** Another process holds the data directory lock. */
         WAITING,
         STARTING,
         RUNNING,
         STOPPING,
-        /** The node takes part in its cluster only to leave it. */
+        /** The node has rejoined its cluster only to leave it. */
         LEAVING
     }
 
@@ -23,7 +23,7 @@ public final class ProcessState {
     private Phase phase = Phase.STOPPED;
     private boolean isPaused;
 
-    /** @param readinessListener receives whether clients can be served */
+    /** @param readinessListener notified of whether the node can serve clients */
     public ProcessState(Consumer<Boolean> readinessListener) {
         this.readinessListener = readinessListener;
     }
@@ -74,12 +74,12 @@ public final class ProcessState {
         phase = Phase.STOPPED;
     }
 
-    /** Whether the broker is about to start, waits for that, or starts only to leave. */
+    /** Whether the broker is starting, waiting to start, or starting only to leave the cluster. */
     public synchronized boolean isStarting() {
         return phase == Phase.STARTING || phase == Phase.WAITING || phase == Phase.LEAVING;
     }
 
-    /** The state in the words of the control API. */
+    /** The name of the state in the control API. */
     public synchronized String name() {
         return phase == Phase.RUNNING && isPaused ? "paused" : phase.name().toLowerCase(Locale.ROOT);
     }

@@ -4,14 +4,15 @@ import io.leveret.node.cluster.metadata.MajorityReport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a broker must close and start again, although nobody has asked for that.
+ * The reason for an automatic broker restart.
  *
- * @param survivor the node that went on after a forced start, if the data folder must be prepared to return to it
- * @param isOutvoted whether the metadata of this node contradicts that of its cluster
+ * @param survivor the force-booted node that this node must rejoin, or null if the data directory needs no preparation
+ *     for that
+ * @param isOutvoted whether this node's metadata contradicts that of its cluster
  */
 public record RestartReason(String description, @Nullable MajorityReport survivor, boolean isOutvoted) {
 
-    /** The next start finds out what to do. */
+    /** Creates a reason that needs no preparation: the checks of the next start determine how to recover. */
     public static RestartReason of(String description) {
         return new RestartReason(description, null, false);
     }

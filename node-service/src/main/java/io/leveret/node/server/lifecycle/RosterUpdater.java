@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the members in the metadata: it keeps the roster file up to date, and tells a listener. Has its own thread. */
+/** Updates the roster file and notifies a listener when the members in the metadata change. Has its own thread. */
 final class RosterUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RosterUpdater.class);
     private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -29,10 +29,10 @@ final class RosterUpdater implements AutoCloseable {
     private @Nullable Roster storedRoster;
 
     /**
-     * Begins to follow.
+     * Starts the updater.
      *
-     * @param store has caught up, and has the address of this node
-     * @param listener gets the roster at first, and after each change
+     * @param store must have caught up, and contain this node's address
+     * @param listener receives the initial roster and every change
      */
     RosterUpdater(
             MetadataStore store,
@@ -46,7 +46,7 @@ final class RosterUpdater implements AutoCloseable {
         this.listener = listener;
         worker = Worker.start("roster", this::step, faultHandler);
         MetadataListener metadataListener = (delta, image) -> {
-            // A node tells a new address before it is up, and needs its links by then.
+            // A node announces a new address before it is up, and needs its links in order to come up.
             if (delta.isReload() || !delta.nodes().isEmpty() || delta.equals(ClusterDelta.NONE)) {
                 worker.wakeUp();
             }
@@ -58,7 +58,7 @@ final class RosterUpdater implements AutoCloseable {
     private long step() {
         Roster roster =
                 new Roster(clusterId, List.copyOf(store.cluster().addresses().values()));
-        // A node that leaves keeps its last roster, so that it can try again if it is interrupted.
+        // A leaving node keeps its last roster, so that it can retry after an interruption.
         if (!roster.equals(storedRoster) && roster.contains(store.localNode())) {
             listener.accept(roster);
             try {
@@ -72,7 +72,7 @@ final class RosterUpdater implements AutoCloseable {
         return Worker.UNTIL_WOKEN;
     }
 
-    /** Ends the thread, and stores what has changed last. */
+    /** Stops the thread, and stores any pending change. */
     @Override
     public void close() {
         worker.close();

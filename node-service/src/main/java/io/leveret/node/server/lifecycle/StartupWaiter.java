@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The waits of a start. They have no deadline, because other nodes may be down for long, so they say what they wait for.
+ * Waits for a startup step. There is no timeout, because other nodes may be down for a long time, so it logs
+ * periodically instead.
  *
- * @param aborted ends all waiting when it fails
- * @param interval between two lines in the log
+ * @param aborted aborts the wait when it completes exceptionally
+ * @param interval the time between log lines
  */
 public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
     private static final Logger LOG = LoggerFactory.getLogger(StartupWaiter.class);

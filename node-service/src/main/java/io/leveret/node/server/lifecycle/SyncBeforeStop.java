@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays a planned stop while this node has the only whole copy of a queue, and a mirror is about to get one. It waits
- * neither for a mirror that is down nor for one that an operator would have to synchronise. One thread, which it blocks.
+ * Delays a planned stop while this node has the only complete copy of a queue and a mirror is synchronising. It does
+ * not wait for mirrors that are down or need manual synchronisation. Blocking, and not thread-safe.
  */
 public final class SyncBeforeStop {
     private static final Logger LOG = LoggerFactory.getLogger(SyncBeforeStop.class);
@@ -61,7 +61,7 @@ public final class SyncBeforeStop {
         }
     }
 
-    /** A queue that is worth waiting for, or null. */
+    /** Returns a queue whose synchronisation should delay the stop, or null. */
     private @Nullable QueueName findQueueToAwait(long deadlineNanos)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (!store.hasMajority()) {

@@ -7,23 +7,25 @@ import io.leveret.node.cluster.progress.ProgressMark;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** Whether a Raft log may vote, by what the peers know of its node. Of several answers, the first constant counts. Pure. */
+/** Whether a node's Raft log may vote, based on peer reports. In order of precedence. Deterministic. */
 enum VoteEligibility {
-    /** A peer with a majority does not know the node, which stays stopped. */
+    /** A peer with a majority does not list the node as a member. The node stays stopped. */
     FORGOTTEN,
-    /** A peer has seen the node further on. It gives up its log, and returns as a learner. */
+    /** A peer has seen a later state of the node. The node discards its log, and rejoins as a learner. */
     STALE,
     /** A peer with a majority has no objection. */
     ADMITTED,
-    /** No objection from a majority, or from a peer whose broker runs. One that is slower to answer may still object. */
+    /** No objection from a majority, or from a peer with a running broker. A slower peer may still object. */
     UNOPPOSED,
-    /** Too few have answered. */
+    /** Too few peers have responded. */
     UNDECIDED;
 
     /**
-     * @param reports of the peers that have metadata of this cluster
-     * @param generation of the data folder, as {@code localProgress}
-     * @param voterCount in its log, with this node
+     * Combines the peers' reports into one verdict.
+     *
+     * @param reports the reports of the peers that have metadata of this cluster
+     * @param generation the cluster generation of the local data directory
+     * @param voterCount the number of voters in the local log, including this node
      */
     static VoteEligibility of(
             Collection<PeerStartupReport> reports, int generation, ProgressMark localProgress, int voterCount) {
@@ -38,15 +40,14 @@ enum VoteEligibility {
         return this == FORGOTTEN || this == STALE;
     }
 
-    /** What follows from one answer alone. */
+    /** Returns the verdict for a single peer's report. */
     static VoteEligibility fromReport(PeerStartupReport peer, int generation, ProgressMark localProgress) {
         boolean isServing = peer.state() == State.SERVING;
         if (isServing && !peer.isMember() && peer.generation() >= generation) {
             return FORGOTTEN;
         }
-        // After a forced start ForceBootMonitor decides who returns. A member loses its vote when an empty node takes
-        // its
-        // place.
+        // Across generations, {@link ForceBootMonitor} decides who rejoins. A member loses its vote when an empty node
+        // replaces it.
         if (peer.generation() == generation
                 && (peer.seen().compareTo(localProgress) > 0 || (isServing && !peer.isVoter()))) {
             return STALE;

@@ -1,4 +1,7 @@
-/** How a node joins, leaves, is forced to boot, drains and stops. A join starts at {@link io.leveret.node.server.lifecycle.ClusterJoin}. */
+/**
+ * Node lifecycle: joining, leaving, force_boot, draining and stopping. The entry point for joining is
+ * {@link io.leveret.node.server.lifecycle.ClusterJoin}.
+ */
 @NullMarked
 package io.leveret.node.server.lifecycle;
 

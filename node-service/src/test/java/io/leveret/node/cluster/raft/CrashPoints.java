@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Runs production code on a real folder, and copies that after each rename, deletion and new folder. Each copy is what a kill
- * at that moment leaves, so a step that is added to the code is tested without a change here.
+ * Runs production code on a real directory, and copies that after each rename, deletion and new directory. Each copy is
+ * what a kill at that moment leaves, so a step that is added to the code is tested without a change here.
  */
 final class CrashPoints extends FileSystemProvider {
     interface Change {
@@ -52,7 +52,7 @@ final class CrashPoints extends FileSystemProvider {
         this.scratch = scratch;
     }
 
-    /** The folder before the change, and after each of its steps. The folder itself stays as it is. */
+    /** The directory before the change, and after each of its steps. The directory itself stays as it is. */
     static List<Path> of(Path directory, Path scratch, Change change) throws IOException {
         CrashPoints points = new CrashPoints(copy(directory, scratch), scratch);
         points.step();

@@ -114,7 +114,7 @@ class MemberCrashTest {
         MetadataDirectory.rejectForeignLog(settings(data));
     }
 
-    /** Returns the folders after the next start, which is killed at each of its steps, too, and then repeated. */
+    /** Returns the directories after the next start, which is killed at each of its steps, too, and then repeated. */
     private List<Path> crash(CrashPoints.Change change, Stage... stages) throws IOException {
         List<Stage> found = new ArrayList<>();
         List<Path> started = new ArrayList<>();

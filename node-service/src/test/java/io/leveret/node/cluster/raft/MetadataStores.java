@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts metadata stores that form one Raft group, each in a folder of its own. */
+/** Starts metadata stores that form one Raft group, each in a directory of its own. */
 abstract class MetadataStores {
     static final List<String> NAMES = List.of("a@host", "b@host", "c@host");
     static final MemberState VOTER =

@@ -31,7 +31,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.springframework.util.FileSystemUtils;
 
-/** An operator's accidents with data folders: see docs/operating/recovery.md. */
+/** An operator's accidents with data directories: see docs/operating/recovery.md. */
 class DiskRecoveryTest extends WholeNodesTest {
     private static final String IN_SYNC = "{'pattern':'^ha','definition':{'ha-mode':'all','ha-sync-mode':'automatic',"
             + "'ha-promote-on-failure':'when-synced'}}";

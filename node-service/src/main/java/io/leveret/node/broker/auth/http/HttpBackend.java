@@ -27,17 +27,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks an HTTP service with RabbitMQ's four requests. A response that neither allows nor refuses counts as an outage. No
- * reason quotes a response, because it may echo the password. Any thread. Bound: {@value #MAX_IN_FLIGHT_REQUESTS} open requests.
+ * Authenticates and authorizes through an HTTP service, using RabbitMQ's four requests. A response that is neither
+ * allow nor deny counts as an outage. Error messages never quote a response, because it may echo the password.
+ * Thread-safe. Bound: {@value #MAX_IN_FLIGHT_REQUESTS} requests in flight.
  */
 public final class HttpBackend implements AuthBackend {
     static final int MAX_IN_FLIGHT_REQUESTS = 32;
     static final int MAX_BODY_BYTES = 16 << 10;
 
     private static final Set<Integer> SUCCESS_STATUSES = Set.of(200, 201);
-    /** A client's name or password can cause these, so they must be throttled, and must not look like an outage. */
+    /** Statuses that a client's name or password can cause. They count as throttled failures, not as outages. */
     private static final Set<Integer> LOGIN_REFUSED_STATUSES = Set.of(400, 401, 403, 414, 431);
-    /** A proxy answers so for a service that is down. */
+    /** Statuses that a proxy returns when the service behind it is down. */
     private static final Set<Integer> OUTAGE_STATUSES = Set.of(502, 503, 504);
 
     private static final Pattern ALLOW_WITH_TAGS = Pattern.compile("(?s)allow(\\s.*)?");
@@ -69,7 +70,7 @@ public final class HttpBackend implements AuthBackend {
         return logIn(user, password, true, notes);
     }
 
-    /** As in RabbitMQ, a service that only authorizes gives no tags. */
+    /** As in RabbitMQ, a service that is only used for authorization grants no tags. */
     @Override
     public CompletionStage<LoginResult> authorize(String user, byte @Nullable [] password, Consumer<String> notes) {
         return logIn(user, password, false, notes);
@@ -101,7 +102,7 @@ public final class HttpBackend implements AuthBackend {
         });
     }
 
-    /** In RabbitMQ a line break is part of the last tag, which then gives no rights. */
+    /** Parses the tags. As in RabbitMQ, a trailing line break belongs to the last tag, which then grants nothing. */
     private static List<String> parseTags(String body, Consumer<String> notes) {
         if (body.contains("\n")) {
             notes.accept("the response has a line break, so the tag next to it does not count");
@@ -165,7 +166,7 @@ public final class HttpBackend implements AuthBackend {
         return form;
     }
 
-    /** The parameters are there but empty, because many services log an error for a missing one. */
+    /** Sends empty parameters instead of omitting them, because many services log an error for a missing one. */
     @Override
     public CompletionStage<Void> probe() {
         return sendRequest(settings.user(), new Form("username", "").add("password", ""))
@@ -179,7 +180,7 @@ public final class HttpBackend implements AuthBackend {
     private CompletionStage<Response> sendRequest(WebAddress address, Form form) {
         long queuedAtMillis = currentTimeMillis.getAsLong();
         return workers.supply(() -> {
-            // Nobody waits for the answer any more, and a slow service must get through its backlog.
+            // The caller has already timed out. Skipping the request helps a slow service to clear its backlog.
             if (currentTimeMillis.getAsLong() - queuedAtMillis > timeout().toMillis()) {
                 throw new BackendUnavailableException(
                         HTTP,
@@ -189,7 +190,7 @@ public final class HttpBackend implements AuthBackend {
         });
     }
 
-    /** In lower case, and without the spaces around it. */
+    /** Returns the body of a successful response, in lower case and without surrounding spaces. */
     private static String normalizedBody(WebAddress address, Response response) {
         if (!SUCCESS_STATUSES.contains(response.status())) {
             throw statusError(address, response);
@@ -223,7 +224,7 @@ public final class HttpBackend implements AuthBackend {
         workers.close();
     }
 
-    /** The parameters of a request. */
+    /** Builds the URL-encoded parameters of a request. */
     private static final class Form {
         private final StringBuilder encoded = new StringBuilder();
 
@@ -235,7 +236,7 @@ public final class HttpBackend implements AuthBackend {
             return add(name, value.getBytes(StandardCharsets.UTF_8));
         }
 
-        /** A password need not be UTF-8, and this character set keeps each byte. */
+        /** Adds a binary value. A password need not be valid UTF-8, so Latin-1 is used to preserve every byte. */
         Form add(String name, byte[] value) {
             encoded.append(encoded.isEmpty() ? "" : "&")
                     .append(name)

@@ -5,7 +5,7 @@ import io.leveret.node.tls.ClientTls;
 import java.time.Duration;
 import java.util.List;
 
-/** The service that {@code auth_http.*} describes. */
+/** The settings of the HTTP backend ({@code auth_http.*}). */
 public record HttpSettings(
         boolean isPost,
         WebAddress user,

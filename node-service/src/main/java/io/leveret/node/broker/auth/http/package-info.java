@@ -1,4 +1,4 @@
-/** The authentication backend that asks an HTTP service. */
+/** The authentication backend that delegates to an HTTP service. */
 @NullMarked
 package io.leveret.node.broker.auth.http;
 

@@ -6,15 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Runs a backend's slow work away from the event loops. Any thread. Bound: {@value #MAX_QUEUED_TASKS} waiting tasks. */
+/** Runs a backend's slow tasks off the event loops. Thread-safe. Bound: {@value #MAX_QUEUED_TASKS} queued tasks. */
 public final class BackendWorkers implements AutoCloseable {
-    /** Enough for the clients of a failed node, which all reconnect at once. */
+    /** Queue capacity, enough for the clients of a failed node, which all reconnect at the same time. */
     static final int MAX_QUEUED_TASKS = 4_096;
 
     private final String backend;
     private final WorkerPool pool;
 
-    /** @param threadName of the threads */
     public BackendWorkers(String backend, String threadName, int threadCount) {
         this.backend = backend;
         this.pool = new WorkerPool(threadName, threadCount, MAX_QUEUED_TASKS);

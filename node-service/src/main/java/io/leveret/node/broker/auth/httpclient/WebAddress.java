@@ -7,7 +7,7 @@ import java.net.URISyntaxException;
 import java.net.URL;
 import java.util.List;
 
-/** An HTTP or HTTPS URL. Its host may have underscores, as the names of containers often do. Pure. */
+/** An HTTP or HTTPS URL. The host may contain underscores, as container names often do. Deterministic. */
 public final class WebAddress {
     private final URL url;
 
@@ -15,7 +15,7 @@ public final class WebAddress {
         this.url = url;
     }
 
-    /** @throws IllegalArgumentException without the text, which may hold a password */
+    /** @throws IllegalArgumentException if the URL is invalid; the message omits it, as it may contain a password */
     public static WebAddress parse(String text) {
         try {
             URL url = new URI(text).toURL();
@@ -26,12 +26,12 @@ public final class WebAddress {
                 return new WebAddress(url);
             }
         } catch (URISyntaxException | MalformedURLException | IllegalArgumentException invalid) {
-            // Their messages have the text.
+            // Not chained, because their messages contain the URL.
         }
         throw new IllegalArgumentException("invalid URL (expected one such as https://host:8443/path)");
     }
 
-    /** @throws IllegalArgumentException also for plain HTTP */
+    /** @throws IllegalArgumentException if the URL is invalid or uses plain HTTP */
     public static WebAddress parseHttps(String text) {
         WebAddress address = parse(text);
         if (!address.url.getProtocol().equals("https")) {
@@ -40,7 +40,7 @@ public final class WebAddress {
         return address;
     }
 
-    /** @param query percent-encoded */
+    /** Returns this URL with the given percent-encoded query appended. */
     WebAddress withQuery(String query) {
         return parse(url + (url.getQuery() == null ? "?" : "&") + query);
     }
@@ -49,7 +49,7 @@ public final class WebAddress {
         return url;
     }
 
-    /** Without the password and the query, so that a log may have it. */
+    /** Omits the password and the query, so that the result is safe to log. */
     @Override
     public String toString() {
         return url.getProtocol() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())

@@ -19,9 +19,9 @@ import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a backend's requests over pooled connections, and follows no redirect. Calls block, and fail with
- * {@link BackendUnavailableException}, whose reason has no query or body. A whole request has the sum of both
- * timeouts, and at most one more read of the body. Any thread.
+ * Sends a backend's HTTP requests over pooled connections, without following redirects. Calls block, and fail with a
+ * {@link BackendUnavailableException} whose reason omits query and body. A request takes at most the sum of both
+ * timeouts, plus one more read of the body. Thread-safe.
  */
 public final class WebClient {
     private static final int READ_BUFFER_BYTES = 4_096;
@@ -57,12 +57,12 @@ public final class WebClient {
         return send(address, null);
     }
 
-    /** @param query percent-encoded */
+    /** Sends a GET request with the given percent-encoded query. */
     public Response get(WebAddress address, String query) {
         return send(address.withQuery(query), null);
     }
 
-    /** @param form percent-encoded */
+    /** Sends a POST request with the given percent-encoded form. */
     public Response post(WebAddress address, String form) {
         return send(address, form);
     }
@@ -71,7 +71,7 @@ public final class WebClient {
         try {
             return sendWithDeadline(address, open(address), form);
         } catch (IOException e) {
-            // Some messages of the JDK have the whole URL.
+            // Remove the query, because some JDK messages contain the whole URL.
             throw new BackendUnavailableException(
                     backend, Causes.requestFailed(address, readTimeout, e).replaceAll("\\?\\S*", ""));
         }
@@ -81,7 +81,7 @@ public final class WebClient {
     private Response sendWithDeadline(WebAddress address, HttpURLConnection request, @Nullable String form)
             throws IOException {
         Duration timeout = connectTimeout.plus(readTimeout);
-        // During a read of the body, a disconnect would block. So the reader itself looks at the deadline.
+        // A disconnect would block while the body is being read, so the reader checks the deadline itself.
         AtomicBoolean awaitsHeaders = new AtomicBoolean(true);
         Deadline deadline = new Deadline(timeout, () -> {
             if (awaitsHeaders.get()) {
@@ -127,7 +127,7 @@ public final class WebClient {
             if (deadline.isExpired()) {
                 throw new SocketTimeoutException();
             } else if (count < 0) {
-                // The connection returns to the pool.
+                // Closing the stream returns the connection to the pool.
                 in.close();
                 return body.toString(StandardCharsets.UTF_8);
             }

@@ -6,19 +6,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Chooses among the addresses of a host name. An Active Directory domain has one for each of its controllers, and DNS
- * shuffles them. Any thread. Bound: {@link #MAX_FAILED_ADDRESSES} addresses.
+ * Decides in which order the addresses of a host name are tried. An Active Directory domain has one address per
+ * controller, and DNS shuffles them. Thread-safe. Bound: {@link #MAX_FAILED_ADDRESSES} addresses.
  */
 final class AddressSelector {
-    /** They share one timeout. */
+    /** Maximum number of addresses per connection attempt. They share a single timeout. */
     private static final int MAX_CANDIDATES = 3;
 
     private static final int MAX_FAILED_ADDRESSES = 256;
 
-    /** The latest failure last. */
+    /** Failed addresses, with the most recent failure last. */
     private final List<InetAddress> failedAddresses = new ArrayList<>();
 
-    /** Those that have never failed, and then those whose failure is the oldest. */
+    /** Returns the addresses to try: first those that have never failed, then those that failed longest ago. */
     synchronized List<InetAddress> candidates(List<InetAddress> addresses) {
         return addresses.stream()
                 .sorted(Comparator.comparingInt(failedAddresses::indexOf))

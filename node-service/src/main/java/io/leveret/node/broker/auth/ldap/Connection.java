@@ -26,11 +26,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to one server. Each method blocks, and may throw {@link ServerFailedException}. One thread at a time. */
+/** A connection to one LDAP server. All methods block, and may throw {@link ServerFailedException}. Not thread-safe. */
 final class Connection implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** Results that are not about one user or entry. Any other could be caused by a client, and so must not mean an outage. */
+    /**
+     * Result codes that indicate an outage, because they are not specific to a user or entry. A client could provoke
+     * any other code, so those must not count as an outage.
+     */
     private static final Set<ResultCode> OUTAGE_CODES = Set.of(
             ResultCode.BUSY,
             ResultCode.UNAVAILABLE,
@@ -38,7 +41,7 @@ final class Connection implements Directory {
             ResultCode.CONFIDENTIALITY_REQUIRED,
             ResultCode.STRONG_AUTH_REQUIRED);
 
-    /** The server has given up on a search, which says nothing about the entry. */
+    /** Result codes with which the server aborts a search. They imply nothing about the entry. */
     private static final Set<ResultCode> ABORTED_SEARCH_CODES =
             Set.of(ResultCode.TIME_LIMIT_EXCEEDED, ResultCode.ADMIN_LIMIT_EXCEEDED, ResultCode.OPERATIONS_ERROR);
 
@@ -61,7 +64,7 @@ final class Connection implements Directory {
         return identity;
     }
 
-    /** @throws RejectedException when the server refuses any but an anonymous bind */
+    /** @throws RejectedException if the server refuses the bind, unless it is anonymous */
     void bind(Identity bindIdentity) throws RejectedException {
         // A failed bind leaves the connection anonymous.
         identity = Identity.ANONYMOUS;
@@ -140,7 +143,10 @@ final class Connection implements Directory {
         return new RejectedException(formatResult(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
     }
 
-    /** The library's own messages repeat the request and its version, so this words the cause. */
+    /**
+     * Converts an exception to a server failure. Describes the cause itself, because the library's messages include the
+     * request and the library version.
+     */
     ServerFailedException toServerFailure(Exception thrown) {
         IOException ioCause = null;
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
@@ -160,7 +166,10 @@ final class Connection implements Directory {
                 : Causes.describe(cause == null ? thrown : cause);
     }
 
-    /** Active Directory tells a locked account from a wrong password only in the diagnostic message. */
+    /**
+     * Formats the result code with its diagnostic message, which is the only way to distinguish a locked Active
+     * Directory account from a wrong password.
+     */
     private static String formatResult(LDAPException e) {
         String detail = ResultCode.isClientSideResultCode(e.getResultCode()) ? null : e.getDiagnosticMessage();
         return e.getResultCode().getName()
@@ -169,7 +178,7 @@ final class Connection implements Directory {
                         : " (" + detail.replaceAll("\\p{Cntrl}", " ").strip() + ")");
     }
 
-    /** The socket goes first, because closing TLS would wait for a frozen server. */
+    /** Closes the raw socket first, because closing TLS would block on an unresponsive server. */
     void close() {
         try {
             rawSocket.close();

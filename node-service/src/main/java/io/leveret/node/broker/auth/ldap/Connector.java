@@ -20,9 +20,9 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/** Opens connections, with TLS if it is configured. Blocks. Any thread. */
+/** Opens LDAP connections, with TLS if it is configured. Blocking. Thread-safe. */
 final class Connector {
-    /** Enough for an entry that lists ten thousand groups. */
+    /** Maximum size of an LDAP message, large enough for an entry that lists ten thousand groups. */
     private static final int MAX_MESSAGE_BYTES = 2 << 20;
 
     private final ServerSettings settings;
@@ -34,7 +34,7 @@ final class Connector {
         this.timeoutMillis = Math.toIntExact(settings.timeout().toMillis());
     }
 
-    /** @throws ServerFailedException also when the server's certificate is refused */
+    /** @throws ServerFailedException if the connection fails or the server's certificate is rejected */
     Connection open(String host) {
         Socket rawSocket;
         try {
@@ -65,7 +65,7 @@ final class Connector {
         }
     }
 
-    /** After a failure, new connections prefer the other addresses of its host. */
+    /** Records a failure, so that new connections prefer the host's other addresses. */
     void markFailed(InetAddress address) {
         addressSelector.markFailed(address);
     }
@@ -90,9 +90,9 @@ final class Connector {
 
     private LDAPConnectionOptions options() {
         LDAPConnectionOptions options = new LDAPConnectionOptions();
-        // One request at a time needs no thread that reads.
+        // With one request at a time, no reader thread is needed.
         options.setUseSynchronousMode(true);
-        // A referral would take the password to a server that nobody has configured.
+        // Following a referral would send the password to a server that is not configured.
         options.setFollowReferrals(false);
         options.setConnectTimeoutMillis(timeoutMillis);
         options.setResponseTimeoutMillis(timeoutMillis);
@@ -122,7 +122,10 @@ final class Connector {
         }
     }
 
-    /** Java has matched the name as for HTTPS. Erlang accepts a wildcard in an alternative name only on request. */
+    /**
+     * Returns whether the certificate matches the name only through a wildcard. Java accepts that, as for HTTPS, but
+     * Erlang only accepts a wildcard in an alternative name if configured to.
+     */
     private static boolean matchesOnlyByWildcard(SSLSession session, String name) throws SSLException {
         Collection<List<?>> alternativeNames;
         try {
@@ -137,7 +140,7 @@ final class Connector {
                 && names.stream().noneMatch(name::equalsIgnoreCase);
     }
 
-    /** Hands the library a socket that is connected already. */
+    /** Supplies the library with an already connected socket. */
     private static final class ConnectedSocketFactory extends SocketFactory {
         private final Socket socket;
 

@@ -3,7 +3,7 @@ package io.leveret.node.broker.auth.ldap;
 import java.util.List;
 import java.util.Map;
 
-/** The searches that queries need. They block, and a failure of the server is an unchecked exception. */
+/** The LDAP searches that queries need. They block, and throw an unchecked exception if the server fails. */
 interface Directory {
     enum Depth {
         BASE,
@@ -11,12 +11,15 @@ interface Directory {
         SUBTREE
     }
 
-    /** @param isComplete false if a size limit has cut the list */
+    /** @param isComplete false if the list was truncated by a size limit */
     record SearchMatches(List<String> dns, boolean isComplete) {}
 
-    /** The entries whose attribute has one of these values. */
+    /** Returns the entries whose attribute has any of the given values. */
     SearchMatches search(String base, Depth depth, String attribute, List<String> values) throws RejectedException;
 
-    /** The values of the first entry that has the attribute, under the name that the server gives it. Empty if none has it. */
+    /**
+     * Returns the attribute's values from the first entry that has it, keyed by the server's spelling of its name.
+     * Empty if no entry has the attribute.
+     */
     Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException;
 }

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a connection binds as.
+ * The name and password with which a connection binds.
  *
- * @param password its bytes as Latin-1 characters, since a client's password need not be UTF-8
+ * @param password the password's bytes as Latin-1 characters, since a client's password need not be UTF-8
  * @param setting the key that configures this account; null for a user
  */
 public record Identity(
@@ -37,7 +37,7 @@ public record Identity(
         return !isUser() && !equals(ANONYMOUS);
     }
 
-    /** The two settings often name one account. */
+    /** Compares name and password only, because the two service account settings often refer to the same account. */
     boolean hasSameCredentials(Identity other) {
         return name.equals(other.name) && password.equals(other.password);
     }

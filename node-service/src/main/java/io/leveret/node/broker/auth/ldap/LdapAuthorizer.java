@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the access queries say for one user. Any thread. */
+/** Evaluates the LDAP access queries for one user. Thread-safe. */
 final class LdapAuthorizer implements Authorizer {
     private final String user;
     private final String dn;
@@ -22,7 +22,7 @@ final class LdapAuthorizer implements Authorizer {
     private final Queries queries;
     private final ServerPool servers;
 
-    /** @param searchAccount null if the node at which the user logged in had no query that needs the server */
+    /** @param searchAccount null if no query needed the server on the node where the user logged in */
     LdapAuthorizer(String user, String dn, @Nullable Identity searchAccount, Queries queries, ServerPool servers) {
         this.user = user;
         this.dn = dn;

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a password by a bind, finds the user's DN, and asks for the tags. The state of an account is its DN and, if later
- * queries must bind as the user, the password. Any thread.
+ * Verifies a password with an LDAP bind, resolves the user's DN, and queries the tags. An account's state holds its DN
+ * and, if later queries must bind as the user, the password. Thread-safe.
  */
 final class LdapBackend implements AuthBackend {
-    /** A server closes the connection for a huge request, which would look like an outage. */
+    /** Maximum password size. Servers close the connection on a huge request, which would appear to be an outage. */
     static final int MAX_PASSWORD_BYTES = 1_024;
 
     private final ServerPool servers;
@@ -60,7 +60,7 @@ final class LdapBackend implements AuthBackend {
                     ? refused("a login without a password needs auth_ldap.other_bind")
                     : logIn(new LoginAttempt(user, expandedDn, otherBind, notes));
         }
-        // Servers take a bind without a password for an anonymous one, and some end a password at its first NUL.
+        // Servers treat a bind without a password as anonymous, and some truncate a password at its first NUL.
         if (password.length == 0 || password[0] == 0) {
             return refused("the password is empty");
         } else if (password.length > MAX_PASSWORD_BYTES) {
@@ -74,8 +74,8 @@ final class LdapBackend implements AuthBackend {
     }
 
     /**
-     * @param expandedDn the result of {@code user_dn_pattern}
-     * @param identity the user, or the account for queries if a certificate has proven the name
+     * @param expandedDn the expansion of {@code user_dn_pattern}
+     * @param identity the user, or the query account if the user was authenticated by a certificate
      */
     private record LoginAttempt(String user, String expandedDn, Identity identity, Consumer<String> notes) {}
 
@@ -127,14 +127,17 @@ final class LdapBackend implements AuthBackend {
         return request.call(Purpose.SEARCH, otherBind, connection -> createAccount(login, userDn, connection));
     }
 
-    /** Without exactly one entry, RabbitMQ takes the searched value for the DN, and so users can also log in with their DN. */
+    /**
+     * Searches for the user's DN. As in RabbitMQ, returns the search value itself unless exactly one entry matches, so
+     * users can also log in with their DN.
+     */
     private static String findUserDn(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
         Directory.SearchMatches searchMatches;
         try {
             searchMatches =
                     directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
         } catch (RejectedException e) {
-            // This is the operator's to mend, and says nothing about a password.
+            // This is a configuration error, and does not mean that the password is wrong.
             throw ServerPool.unavailable("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
         }
         if (searchMatches.isComplete() && searchMatches.dns().size() == 1) {
@@ -174,7 +177,7 @@ final class LdapBackend implements AuthBackend {
                 account.name().value(), state.get(0), otherBind == null ? userIdentity : otherBind, queries, servers);
     }
 
-    /** It also tries the service accounts and the lookup, without which nobody logs in. */
+    /** Also verifies the service accounts and the DN lookup, since every login depends on them. */
     @Override
     public CompletionStage<Void> probe() {
         return servers.submit(this::verifyServiceAccounts).thenAccept(ignored -> {});
@@ -206,7 +209,7 @@ final class LdapBackend implements AuthBackend {
         }
     }
 
-    /** To a query, a wrong base only says that nobody is a member. */
+    /** Verifies the group base. In a query, a wrong base would go unnoticed, as if nobody were a member. */
     private static Directory.SearchMatches verifyGroupBase(String base, Directory directory) {
         try {
             return directory.search(base, Directory.Depth.BASE, "objectClass", List.of("top"));

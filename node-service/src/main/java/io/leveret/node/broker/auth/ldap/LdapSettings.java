@@ -4,7 +4,7 @@ import io.leveret.node.broker.auth.AuthBackend;
 import io.leveret.node.broker.auth.BackendSettings;
 import java.util.function.LongSupplier;
 
-/** The keys {@code auth_ldap.*}. */
+/** The settings of the LDAP backend ({@code auth_ldap.*}). */
 public record LdapSettings(ServerSettings servers, LoginSettings logins, Queries queries) implements BackendSettings {
     @Override
     public AuthBackend open(LongSupplier currentTimeMillis) {

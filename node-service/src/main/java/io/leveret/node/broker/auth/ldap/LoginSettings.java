@@ -3,12 +3,12 @@ package io.leveret.node.broker.auth.ldap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a login name becomes a DN.
+ * The settings for mapping a login name to a DN.
  *
- * @param dnPattern gives the DN, or the value that a lookup searches for
- * @param bindPattern gives the name to bind with, unless a lookup precedes the bind
- * @param lookup null for none
- * @param otherBind the account for queries; null for the user's own
+ * @param dnPattern expands to the DN, or to the value that the lookup searches for
+ * @param bindPattern expands to the name to bind with, unless a lookup precedes the bind
+ * @param lookup null if there is no DN lookup
+ * @param otherBind the account for queries; null to bind as the user
  */
 public record LoginSettings(
         Template dnPattern,
@@ -16,7 +16,7 @@ public record LoginSettings(
         @Nullable Lookup lookup,
         @Nullable Identity otherBind) {
 
-    /** @param account searches before the user's bind; null if the user searches after it */
+    /** @param account the account that searches before the user's bind; null to search as the user afterwards */
     public record Lookup(
             String base, String attribute, @Nullable Identity account) {}
 }

@@ -8,16 +8,16 @@ import java.util.Set;
 /**
  * The groups that contain a user, directly or through other groups.
  *
- * @param isComplete false if a limit has ended the search
+ * @param isComplete false if the search was cut short by a limit
  */
 record NestedGroups(Set<String> dns, boolean isComplete) {
     static final int MAX_LEVELS = 16;
     static final int MAX_GROUPS = 2_000;
 
-    /** A user of a large directory is in hundreds of groups, and a round trip for each would take seconds. */
+    /** Batch size. A user may be in hundreds of groups, and one round trip per group would take seconds. */
     private static final int MEMBERS_PER_SEARCH = 50;
 
-    /** Where groups are, and which attribute lists their members. */
+    /** The location of the groups, and the attribute that lists their members. */
     record Search(String base, Directory.Depth depth, String attribute) {}
 
     static NestedGroups resolve(String userDn, Search search, Directory directory) throws RejectedException {

@@ -1,14 +1,14 @@
 package io.leveret.node.broker.auth.ldap;
 
-/** The result of a query, or of a part of one. Only {@link #YES} allows. */
+/** The result of a query or subquery. Only {@link #YES} grants access. */
 enum Outcome {
     YES,
     NO,
-    /** It has no answer, as for a group that does not exist. A later part of an {@code or} may still allow. */
+    /** Evaluation failed, as for a missing group. A later operand of an {@code or} may still grant access. */
     ERROR,
-    /** The whole query refuses. RabbitMQ crashes in these cases, such as an error inside {@code not}. */
+    /** The whole query denies access. RabbitMQ crashes in these cases, such as an error inside {@code not}. */
     ABORTED,
-    /** It needs the server, or a name, which this evaluation lacks. */
+    /** The result depends on the server or on a resource name, which this evaluation does not have. */
     UNKNOWN;
 
     static Outcome of(boolean isTrue) {

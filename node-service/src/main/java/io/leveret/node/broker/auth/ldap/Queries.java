@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The queries that give a user's tags and rights. Immutable. */
+/** The queries that determine a user's tags and permissions. Immutable. */
 public final class Queries {
     private final Query vhost;
     private final Query resource;
@@ -16,10 +16,10 @@ public final class Queries {
     private final @Nullable String groupBase;
 
     /**
-     * Reads the Erlang source of each setting.
+     * Parses the Erlang source of each setting.
      *
-     * @param groupBase where nested groups are searched
-     * @throws IllegalArgumentException names the setting and the term that is wrong
+     * @param groupBase the base DN for searches of nested groups
+     * @throws IllegalArgumentException if a query is invalid; the message names the setting and the term
      */
     public Queries(String vhost, String resource, String topic, String tags, @Nullable String groupBase) {
         QueryParser parser = new QueryParser(groupBase);
@@ -47,12 +47,12 @@ public final class Queries {
         };
     }
 
-    /** Whether a check after the login can need the server. */
+    /** Returns whether an access check after the login may need the server. */
     boolean accessUsesDirectory() {
         return accessUsesDirectory;
     }
 
-    /** Null if no query searches nested groups. */
+    /** Returns the base DN of groups, or null if no query searches nested groups. */
     @Nullable
     String groupBase() {
         return groupBase;

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A query of RabbitMQ's LDAP plugin. Its parts are evaluated from left to right, until one decides. Any thread. */
+/** A query of RabbitMQ's LDAP plugin, evaluated from left to right with short-circuiting. Thread-safe. */
 interface Query {
     Outcome evaluate(QueryContext context);
 
-    /** A string or an attribute. */
+    /** An operand of a comparison: a string or an attribute. */
     interface Operand {
         OperandValues resolve(QueryContext context, Syntax syntax);
     }
@@ -76,7 +76,7 @@ interface Query {
         }
     }
 
-    /** A single value also equals an attribute that has it among others. */
+    /** Compares two operands. A single value also equals a multi-valued attribute that contains it. */
     record Equals(Operand left, Operand right) implements Query {
         @Override
         public Outcome evaluate(QueryContext context) {
@@ -99,9 +99,12 @@ interface Query {
         }
     }
 
-    /** One side may be an attribute with several values, of which any counts. Bound: {@link #MAX_CACHED_PATTERNS} expressions. */
+    /**
+     * Matches a regular expression. One side may be a multi-valued attribute, and then any of its values may match.
+     * Bound: {@link #MAX_CACHED_PATTERNS} compiled expressions.
+     */
     final class Match implements Query {
-        /** An expression with a variable is another one for each user. */
+        /** Size of the pattern cache. An expression with a variable is compiled separately for each user. */
         private static final int MAX_CACHED_PATTERNS = 4_096;
 
         private final Operand subject;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the queries of one login or check can see: the variables, and perhaps the directory. One thread. */
+/** The variables, and optionally the directory, for the queries of one login or check. Not thread-safe. */
 final class QueryContext {
     private final Variables variables;
     private final @Nullable Directory directory;
@@ -18,9 +18,9 @@ final class QueryContext {
     private final Map<NestedGroups.Search, NestedGroups> nestedGroupCache = new HashMap<>();
 
     /**
-     * The values of a string or an attribute.
+     * The values of a string or attribute operand.
      *
-     * @param failure null if there are values, or if the entry has none
+     * @param failure null if the operand was resolved, even if the entry has no values
      */
     record OperandValues(List<String> values, @Nullable Outcome failure) {}
 
@@ -28,7 +28,7 @@ final class QueryContext {
         Outcome apply(String dn, Directory directory) throws RejectedException;
     }
 
-    /** @param directory null for none, so that nothing blocks */
+    /** @param directory null to evaluate without the server, and so without blocking */
     QueryContext(Variables variables, @Nullable Directory directory, Consumer<String> notes) {
         this.variables = variables;
         this.directory = directory;
@@ -45,7 +45,7 @@ final class QueryContext {
         return outcome;
     }
 
-    /** @param source a variable without a value, or a pattern that has one */
+    /** @param source the unset variable, or a pattern that contains one */
     Outcome unsetVariable(Object source) {
         return variables.isAnyName()
                 ? Outcome.UNKNOWN
@@ -65,7 +65,7 @@ final class QueryContext {
             return new OperandValues(List.of(), dn == null ? unsetVariable(entry) : Outcome.UNKNOWN);
         }
         try {
-            // As in RabbitMQ, an entry below the DN may have the attribute.
+            // As in RabbitMQ, the attribute may also come from an entry below the DN.
             Map<String, List<String>> found = directory.read(dn, Directory.Depth.SUBTREE, name);
             if (!found.isEmpty() && !found.containsKey(name)) {
                 return new OperandValues(
@@ -73,7 +73,7 @@ final class QueryContext {
                         spellingMismatch(name, found.keySet().iterator().next()));
             }
             List<String> values = found.getOrDefault(name, List.of());
-            // The attribute could be a secret, so a note never has its values.
+            // The attribute could be a secret, so its values are left out of the note.
             notes.accept(dn + " has " + values.size() + " values of " + name);
             return new OperandValues(values, null);
         } catch (RejectedException e) {
@@ -134,7 +134,10 @@ final class QueryContext {
         }
     }
 
-    /** RabbitMQ compares these as strings. A match would allow more than it does, and so would "no" inside a {@code not}. */
+    /**
+     * Returns an error for a name that is spelled differently on the server. RabbitMQ compares names as strings, so a
+     * match would allow more than RabbitMQ does, and so would a mismatch inside {@code not}.
+     */
     private Outcome spellingMismatch(String queryName, String serverName) {
         return withNote(
                 Outcome.ERROR, "the query has " + queryName + ", but must spell it as the server does: " + serverName);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads queries from Erlang terms. Each {@link IllegalArgumentException} quotes the faulty term. Pure. */
+/** Parses queries from Erlang terms. Each {@link IllegalArgumentException} quotes the invalid term. Deterministic. */
 final class QueryParser {
     private static final int MAX_QUOTED_LENGTH = 200;
     private static final String DEFAULT_MEMBER_ATTRIBUTE = "member";
@@ -27,7 +27,7 @@ final class QueryParser {
         this.groupBase = groupBase;
     }
 
-    /** Whether any query that it has read can need the server. */
+    /** Returns whether any query parsed so far may need the server. */
     boolean usesDirectory() {
         return usesDirectory;
     }
@@ -36,7 +36,7 @@ final class QueryParser {
         return usesGroupBase;
     }
 
-    /** The queries by their tags. A tag that is listed twice needs either of its queries. */
+    /** Parses the queries, keyed by tag. A tag that is listed twice is granted if either query succeeds. */
     Map<String, Query> parseTags(ErlangTerm term) {
         Map<String, Query> tags = new LinkedHashMap<>();
         for (ErlangTerm each : expectList(term, term)) {
@@ -113,7 +113,7 @@ final class QueryParser {
                 .toList();
     }
 
-    /** RabbitMQ compares the terms, so a value of another type would never be chosen there. */
+    /** Parses one case of a {@code for}. Rejects a value of the wrong type, which would never match in RabbitMQ. */
     private Query.Case parseCase(ErlangTerm term) {
         List<ErlangTerm> elements = tupleElements(term, 3, 3, "{variable, Value, Query}");
         Variable variable;

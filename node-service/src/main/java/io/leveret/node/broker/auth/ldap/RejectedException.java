@@ -1,6 +1,6 @@
 package io.leveret.node.broker.auth.ldap;
 
-/** A server that works has answered a bind or a search with an error. */
+/** Thrown when a healthy server responds to a bind or search with an error. */
 final class RejectedException extends Exception {
     private final boolean isInvalidCredentials;
 

@@ -1,6 +1,6 @@
 package io.leveret.node.broker.auth.ldap;
 
-/** A server cannot be used now, and another may take over. */
+/** Thrown when a server is currently unusable, so that the request can fail over to another. */
 final class ServerFailedException extends RuntimeException {
     private final boolean isTimeout;
 

@@ -23,16 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The servers, their idle connections, and the threads that wait for them. A server that has failed is tried last until a probe
- * reaches it, so only the probe pays for its timeout. Any thread. Bound: {@link #MAX_QUEUED_REQUESTS} requests.
+ * Manages the LDAP servers, their idle connections, and the worker threads that block on them. A failed server is tried
+ * last until a probe reaches it, so that only the probe waits for its timeout. Thread-safe. Bound:
+ * {@link #MAX_QUEUED_REQUESTS} requests.
  */
 final class ServerPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPool.class);
 
-    /** Enough for the clients of a failed node. */
+    /** Maximum number of queued requests, enough for the reconnecting clients of a failed node. */
     static final int MAX_QUEUED_REQUESTS = 4_096;
 
-    /** A connection stays bound when the password changes or the account is disabled. */
+    /** Maximum age of a reused bind, since a bind survives a password change or the disabling of the account. */
     static final Duration MAX_BIND_AGE = Duration.ofSeconds(30);
 
     private final ServerSettings settings;
@@ -44,11 +45,11 @@ final class ServerPool implements AutoCloseable {
     private volatile boolean isClosed;
 
     enum Purpose {
-        /** It binds, to check the password. */
+        /** Always binds, in order to verify the password. */
         LOGIN,
-        /** It may use an earlier bind. */
+        /** May reuse an earlier bind. */
         SEARCH,
-        /** It binds, and tries failed servers in their place. */
+        /** Always binds, and tries the servers in their configured order, including failed ones. */
         PROBE
     }
 
@@ -93,7 +94,7 @@ final class ServerPool implements AutoCloseable {
         servers.forEach(Server::closeIdle);
     }
 
-    /** One login, check or probe. One thread. */
+    /** One login, check or probe. Not thread-safe. */
     final class Request {
         private final long deadline;
 
@@ -102,9 +103,10 @@ final class ServerPool implements AutoCloseable {
         }
 
         /**
-         * Binds and does the work on the first server that answers. The work may run more than once.
+         * Binds and runs the operation on the first server that responds. The operation may run more than once.
          *
-         * @throws BackendUnavailableException with the failure of each server, or at once for a service account's wrong password
+         * @throws BackendUnavailableException if all servers fail, or immediately if a service account's password is
+         *     wrong
          */
         <T> T call(Purpose purpose, Identity bindIdentity, LdapOperation<T> operation) throws RejectedException {
             if (bindIdentity.isService()) {
@@ -121,7 +123,8 @@ final class ServerPool implements AutoCloseable {
                 } catch (ServerFailedException e) {
                     failures.put(server, server + ": " + e.getMessage());
                     server.closeIdle();
-                    // An idle connection may be stale. After a timeout, the other servers are the better bet.
+                    // An idle connection may be stale, so retry with a new one. After a timeout, try the other servers
+                    // first.
                     boolean mayBeStale = idle != null && retried.add(server);
                     if (mayBeStale && !e.isTimeout()) {
                         untried.addFirst(server);
@@ -190,15 +193,15 @@ final class ServerPool implements AutoCloseable {
         }
     }
 
-    /** Also after the clock was set back. */
+    /** Returns whether the time is at least {@code age} away from now, also if the clock was set back. */
     private boolean isOlderThan(long time, Duration age) {
         return Math.abs(clock.getAsLong() - time) >= age.toMillis();
     }
 
-    /** Closing a connection does not block, so it may happen under the lock. */
+    /** One server and its idle connections. Closing a connection does not block, so it is done under the lock. */
     private final class Server {
         private final String host;
-        /** The most recently used first. */
+        /** Idle connections, most recently used first. */
         private final Deque<PooledConnection> idle = new ArrayDeque<>();
 
         private boolean hasFailed;
@@ -207,7 +210,10 @@ final class ServerPool implements AutoCloseable {
             this.host = host;
         }
 
-        /** One that is bound as wanted, or else one that no service account will want again. */
+        /**
+         * Takes an idle connection that is bound as the given identity, or else one that is not bound as a service
+         * account. Returns null if there is none.
+         */
         synchronized @Nullable PooledConnection acquire(Identity bindIdentity) {
             PooledConnection chosen = null;
             for (PooledConnection connection : idle) {
@@ -246,7 +252,7 @@ final class ServerPool implements AutoCloseable {
             return hasFailed;
         }
 
-        /** @param reason null if it has answered */
+        /** @param reason null if the server has responded */
         synchronized void setFailure(@Nullable String reason) {
             if (reason != null && !hasFailed) {
                 LOG.warn("LDAP server {} has failed: {}", this, reason);

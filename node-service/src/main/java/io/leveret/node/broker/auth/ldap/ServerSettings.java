@@ -6,35 +6,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach the directory.
+ * The connection settings for the LDAP servers.
  *
- * @param hosts in the order in which they are tried
+ * @param hosts the servers, in the order in which they are tried
  * @param tls null for plain LDAP
- * @param timeout of one connect, bind or search
- * @param idleTimeout after which an unused connection is closed; zero keeps none
- * @param poolSize the most requests at a time, and the most idle connections to a server
+ * @param timeout the timeout of a single connect, bind or search
+ * @param idleTimeout the time after which an unused connection is closed; zero disables pooling
+ * @param poolSize the maximum number of concurrent requests, and of idle connections per server
  */
 public record ServerSettings(
         List<String> hosts, int port, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
 
-    /** With {@link #TIMEOUT_MARGIN}, a client hears of an outage before its handshake times out after 10 seconds. */
+    /**
+     * Default time for all attempts. Even with {@link #TIMEOUT_MARGIN}, a client is notified of an outage before its
+     * handshake times out after 10 seconds.
+     */
     private static final Duration DEFAULT_TOTAL_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
-    /** @param allowsWildcards whether a certificate for {@code *.example.com} counts */
+    /** @param allowsWildcards whether a certificate for {@code *.example.com} is accepted */
     public record Tls(ClientTls client, boolean isStartTls, List<String> versions, boolean allowsWildcards) {}
 
     public static Duration defaultTimeout(int serverCount) {
         return Duration.ofMillis(DEFAULT_TOTAL_TIMEOUT.toMillis() / attempts(serverCount));
     }
 
-    /** The time for a login or check. */
+    /** Returns the total timeout of a login or access check. */
     Duration overallTimeout() {
         return timeout.multipliedBy(attempts(hosts.size())).plus(TIMEOUT_MARGIN);
     }
 
-    /** A firewall may have dropped a pooled connection, so a request can time out once more than there are servers. */
+    /** Allows one attempt per server, plus one for a pooled connection that a firewall may have dropped. */
     private static int attempts(int serverCount) {
         return serverCount + 1;
     }

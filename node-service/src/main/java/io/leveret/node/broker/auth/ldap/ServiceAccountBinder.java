@@ -10,16 +10,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Binds the service accounts, and does not repeat a wrong password at once: Active Directory locks an account after a few.
- * Any thread. Bound: the two configured accounts.
+ * Binds the service accounts, and backs off after a wrong password, because Active Directory locks an account after a
+ * few failures. Thread-safe. Bound: the two configured accounts.
  */
 final class ServiceAccountBinder {
     static final Duration BACKOFF = Duration.ofMinutes(1);
 
     private final LongSupplier clock;
-    /** By name and password, because the two settings often name one account. */
+    /** Keyed by name and password, because the two settings often refer to the same account. */
     private final Map<List<String>, Refusal> refusals = new ConcurrentHashMap<>();
-    /** By host, name and password. */
+    /** Binds in progress, keyed by host, name and password. */
     private final Map<List<String>, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     private record Refusal(String reason, long atMillis) {}
@@ -28,7 +28,7 @@ final class ServiceAccountBinder {
         this.clock = currentTimeMillis;
     }
 
-    /** @throws BackendUnavailableException during the pause after a refusal of this account */
+    /** @throws BackendUnavailableException during the backoff after a bind of this account was refused */
     void checkBackoff(Identity account) {
         Refusal lastRefusal = refusals.get(List.of(account.name(), account.password()));
         if (lastRefusal != null && Math.abs(clock.getAsLong() - lastRefusal.atMillis()) < BACKOFF.toMillis()) {
@@ -36,7 +36,7 @@ final class ServiceAccountBinder {
         }
     }
 
-    /** Blocks. Of concurrent binds, one goes ahead, so that a burst of logins tries a wrong password once. */
+    /** Binds, blocking. Concurrent binds wait for the first, so a burst of logins tries a wrong password only once. */
     void bind(Connection connection, String host, Identity account) {
         List<String> key = List.of(host, account.name(), account.password());
         CompletableFuture<Boolean> thisBind = new CompletableFuture<>();

@@ -7,13 +7,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A pattern with variables. Their values stay text: they add no part to a DN, no operator to a regex, and no variable. Pure. */
+/**
+ * A pattern with variables. Their values are escaped, so they cannot inject a DN component, a regex operator or another
+ * variable. Deterministic.
+ */
 public final class Template {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][\\w.]*)}");
     private static final String SPECIAL_IN_DN = "\"+,;<=>\\";
 
     private final String source;
-    /** The texts before, between and after the variables. */
+    /** The literal segments before, between and after the variables. */
     private final List<String> literals = new ArrayList<>();
 
     private final List<Variable> variables = new ArrayList<>();
@@ -25,7 +28,7 @@ public final class Template {
         REGEX
     }
 
-    /** @throws IllegalArgumentException when it names an unknown variable */
+    /** @throws IllegalArgumentException if the pattern contains an unknown variable */
     Template(String source) {
         this.source = source;
         Matcher matcher = VARIABLE.matcher(source);
@@ -39,9 +42,9 @@ public final class Template {
     }
 
     /**
-     * A pattern that turns a login name into a DN.
+     * Creates a pattern that maps a login name to a DN.
      *
-     * @throws IllegalArgumentException when it names a variable that has no value before the login
+     * @throws IllegalArgumentException if it contains a variable that has no value before the login
      */
     public static Template ofLogin(String source) {
         Template template = new Template(source);
@@ -54,14 +57,14 @@ public final class Template {
         return template;
     }
 
-    /** Null if a variable has no value. */
+    /** Substitutes the variables. Returns null if one of them has no value. */
     @Nullable
     String expand(Function<Variable, @Nullable String> values, Syntax syntax) {
         if (variables.isEmpty()) {
             return source;
         }
         StringBuilder text = new StringBuilder();
-        // Before any "attribute=", the value is a whole DN or a name in another form, and so is not escaped.
+        // Before the first "attribute=", a value is a whole DN or another form of name, so it is not escaped.
         boolean isAttributeValue = false;
         boolean isQuoted = false;
         for (int i = 0; i < variables.size(); i++) {
@@ -72,7 +75,7 @@ public final class Template {
             text.append(literals.get(i));
             isAttributeValue |= syntax == Syntax.DN && literals.get(i).contains("=");
             if (syntax == Syntax.REGEX) {
-                // An open \Q is closed around the value, which could have a \E of its own.
+                // Suspend an open \Q around the value, which could itself contain \E.
                 isQuoted = endsQuoted(literals.get(i), isQuoted);
                 text.append(isQuoted ? "\\E" : "");
                 appendToRegex(value, text);
@@ -97,7 +100,7 @@ public final class Template {
         return isQuoted;
     }
 
-    /** Unlike {@link Pattern#quote}, this also works in a character class. */
+    /** Escapes a value for a regex. Unlike {@link Pattern#quote}, this also works inside a character class. */
     private static void appendToRegex(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
             char character = value.charAt(i);
@@ -108,7 +111,7 @@ public final class Template {
         }
     }
 
-    /** RFC 4514, section 2.4. */
+    /** Escapes a value for a DN, as specified in RFC 4514, section 2.4. */
     private static void appendToDn(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
             char character = value.charAt(i);

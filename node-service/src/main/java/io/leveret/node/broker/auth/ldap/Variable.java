@@ -3,7 +3,7 @@ package io.leveret.node.broker.auth.ldap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a pattern can name as <code>${word}</code>. */
+/** The variables that a pattern can reference as <code>${name}</code>. */
 enum Variable {
     USERNAME("username"),
     USER_DN("user_dn"),
@@ -14,7 +14,7 @@ enum Variable {
     NAME("name"),
     PERMISSION("permission"),
     ROUTING_KEY("routing_key"),
-    /** RabbitMQ sets the last two only for MQTT, so here they never have a value. */
+    /** This variable and the next never have a value, because RabbitMQ sets them only for MQTT. */
     CLIENT_ID("client_id"),
     TOPIC_CLIENT_ID("variable_map.client_id");
 

@@ -4,11 +4,11 @@ import io.leveret.node.broker.auth.AccessCheck;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of the variables in one login or check. Pure.
+ * The values of the variables during one login or access check. Deterministic.
  *
- * @param dn null until the login has found it
+ * @param dn null until the login has resolved it
  * @param accessCheck null during the login
- * @param isAnyName whether the check is about all names and routing keys at once, which therefore have no value
+ * @param isAnyName whether the check covers all resource names and routing keys, which then have no value
  */
 record Variables(String user, @Nullable String dn, @Nullable AccessCheck accessCheck, boolean isAnyName) {
 
@@ -16,7 +16,7 @@ record Variables(String user, @Nullable String dn, @Nullable AccessCheck accessC
         return new Variables(user, dn, null, false);
     }
 
-    /** Null if the variable has no value here. */
+    /** Returns the variable's value, or null if it has none in this context. */
     @Nullable
     String get(Variable variable) {
         return switch (variable) {
@@ -27,7 +27,7 @@ record Variables(String user, @Nullable String dn, @Nullable AccessCheck accessC
         };
     }
 
-    /** The two parts of an Active Directory logon name, around its backslash. */
+    /** Returns the domain or user of an Active Directory logon name, which are separated by a backslash. */
     private @Nullable String logonNamePart(Variable variable) {
         int backslash = user.indexOf('\\');
         if (backslash <= 0 || backslash == user.length() - 1) {

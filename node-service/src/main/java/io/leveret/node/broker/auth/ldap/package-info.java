@@ -1,4 +1,4 @@
-/** Logins and rights from an LDAP directory. Start with {@link io.leveret.node.broker.auth.ldap.LdapBackend}. */
+/** The LDAP authentication backend. Start with {@link io.leveret.node.broker.auth.ldap.LdapBackend}. */
 @NullMarked
 package io.leveret.node.broker.auth.ldap;
 

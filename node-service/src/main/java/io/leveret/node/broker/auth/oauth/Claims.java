@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the values of a token, which may be of any JSON type. One of another type counts as absent. Pure. */
+/** Reads a token's claims. A value of an unexpected JSON type is treated as absent. Deterministic. */
 final class Claims {
     private static final int MAX_QUOTED_LENGTH = 200;
 
     private Claims() {}
 
-    /** The strings of an array, or a single one. */
+    /** Returns the strings in an array, or a single string as a list. */
     static List<String> strings(@Nullable Object value) {
         return (value instanceof List<?> list ? list.stream() : Stream.ofNullable(value))
                 .filter(String.class::isInstance)
@@ -19,7 +19,7 @@ final class Claims {
                 .toList();
     }
 
-    /** The strings of an array, or the words of a string. */
+    /** Returns the strings in an array, or splits a single string at spaces. */
     static List<String> spaceSeparated(@Nullable Object value) {
         return value instanceof String text
                 ? Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).toList()
@@ -34,7 +34,7 @@ final class Claims {
         return object instanceof Map<?, ?> map ? map.get(name) : null;
     }
 
-    /** For a message. Anybody can write a token, so the length is limited. */
+    /** Quotes a value for an error message, and truncates it because tokens are untrusted input. */
     static String quote(Object value) {
         String text = value.toString();
         return "'" + (text.length() > MAX_QUOTED_LENGTH ? text.substring(0, MAX_QUOTED_LENGTH) + "..." : text) + "'";

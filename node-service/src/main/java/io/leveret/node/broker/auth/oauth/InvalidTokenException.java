@@ -1,6 +1,6 @@
 package io.leveret.node.broker.auth.oauth;
 
-/** A token is refused. The message says why, and never has the token. */
+/** Thrown when a token is rejected. The message gives the reason, and never contains the token. */
 final class InvalidTokenException extends RuntimeException {
     InvalidTokenException(String reason) {
         super(reason, null, false, false);

@@ -10,22 +10,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last good JWKS of one provider. One fetch runs at a time, and all who need it share it. Nimbus has such a cache, but
- * it blocks its callers, and hides an outage from the health check. Any thread, and no method blocks. Bound: one JWKS.
+ * Caches the last JWKS that was fetched successfully from one provider. Concurrent callers share a single fetch. Nimbus
+ * has such a cache, but it blocks its callers and hides an outage from the health check. Thread-safe and non-blocking.
+ * Bound: one JWKS.
  */
 final class JwksCache {
-    /** So a withdrawn key works for this long. The health probe fetches more often, so logins seldom wait. */
+    /**
+     * Age at which keys are refreshed, and thus how long a revoked key still works. The health probe fetches more
+     * often, so logins rarely wait.
+     */
     static final Duration REFRESH_AFTER = Duration.ofMinutes(1);
-    /** How long the keys serve while the provider is down. */
+    /** Maximum age of the keys that are still used while the provider is down. */
     static final Duration EXPIRE_AFTER = Duration.ofHours(24);
-    /** Anybody can send an unknown key id, so such ids cause one fetch in this time. */
+    /** Rate limit for fetches caused by unknown key ids, which anyone can send. */
     static final Duration MIN_FETCH_INTERVAL = Duration.ofSeconds(5);
 
     private final Supplier<CompletableFuture<Map<String, SigningKey>>> fetcher;
     private final LongSupplier currentTimeMillis;
 
     private Map<String, SigningKey> keys = Map.of();
-    /** The running fetch, or else the last one. */
+    /** The fetch in progress, or else the most recent one. */
     private CompletableFuture<?> fetch = CompletableFuture.completedFuture(null);
 
     private boolean isProviderDown;
@@ -38,11 +42,11 @@ final class JwksCache {
         this.currentTimeMillis = currentTimeMillis;
     }
 
-    /** Empty if the provider has no such key. Fails if it is down, and the key is not known. */
+    /** Returns the key, or empty if the provider has none. Fails if it is not cached and the provider is down. */
     synchronized CompletionStage<Optional<SigningKey>> find(String id) {
         Optional<SigningKey> cached = cachedKey(id);
         if (cached.isEmpty()) {
-            // A probe just before a rotation must not keep the new key out.
+            // Misses have their own rate limit, so that a probe just before a key rotation cannot delay the new key.
             if (!isProviderDown && fetch.isDone() && !isWithin(lastMissMillis, MIN_FETCH_INTERVAL)) {
                 lastMissMillis = currentTimeMillis.getAsLong();
                 startFetch();
@@ -57,7 +61,7 @@ final class JwksCache {
                 : refreshed.handle((ignored, failure) -> cachedKey(id));
     }
 
-    /** Fetches the keys, unless that has just happened. Fails if the provider is down. */
+    /** Fetches the keys, unless a fetch is in progress or has just started. Fails if the provider is down. */
     synchronized CompletableFuture<?> refresh() {
         if (fetch.isDone() && !isWithin(startedAtMillis, MIN_FETCH_INTERVAL)) {
             startFetch();
@@ -82,7 +86,7 @@ final class JwksCache {
         return Optional.ofNullable(isWithin(succeededAtMillis, EXPIRE_AFTER) ? keys.get(id) : null);
     }
 
-    /** A clock that is set back must not stop the fetches. */
+    /** Uses the absolute difference, so that fetches continue if the clock is set back. */
     private boolean isWithin(long sinceMillis, Duration duration) {
         return Math.abs(currentTimeMillis.getAsLong() - sinceMillis) < duration.toMillis();
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches a provider's JWKS, whose URL may come from OpenID Connect discovery. It blocks. One thread at a time. */
+/** Fetches a provider's JWKS, whose URL may come from OpenID Connect discovery. Blocking. Not thread-safe. */
 final class JwksFetcher {
     static final int MAX_BODY_BYTES = 1 << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -22,7 +22,7 @@ final class JwksFetcher {
 
     private final ResourceServer.Provider provider;
     private final WebClient client;
-    /** The URL that has worked last time. After a failure it is discovered again, because it may have moved. */
+    /** The URL of the last successful fetch. It is rediscovered after a failure, because it may have changed. */
     private @Nullable WebAddress discoveredAddress;
 
     JwksFetcher(ResourceServer.Provider provider) {
@@ -35,7 +35,7 @@ final class JwksFetcher {
                 MAX_BODY_BYTES);
     }
 
-    /** The public signing keys by their ids. */
+    /** Fetches the public signing keys, keyed by id. */
     Map<String, SigningKey> fetch() {
         WebAddress knownAddress = provider.jwks() == null ? discoveredAddress : provider.jwks();
         discoveredAddress = null;
@@ -49,12 +49,12 @@ final class JwksFetcher {
             if (each instanceof Map<?, ?> jwk && jwk.get("kid") instanceof String id && !"enc".equals(jwk.get("use"))) {
                 try {
                     SigningKey key = SigningKey.ofJwk(jwk);
-                    // Whoever can read a published secret can sign with it.
+                    // Ignore symmetric keys: anyone who can read a published secret can sign with it.
                     if (!key.isSymmetric()) {
                         keys.put(id, key);
                     }
                 } catch (IllegalArgumentException unsupported) {
-                    // The other keys still count.
+                    // Skip this key. The others are still usable.
                 }
             }
         }

@@ -22,12 +22,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a JWT as the password, and ignores the user name. Tokens are checked on threads of their own, and keys are fetched
- * on others, so a frozen provider delays no token whose key is known. Any thread.
+ * Authenticates with a JWT as the password, and ignores the user name. Token validation and key fetches use separate
+ * thread pools, so an unresponsive provider does not delay tokens whose key is cached. Thread-safe.
  */
 public final class OAuthBackend implements AuthBackend {
     private static final Pattern JWT = Pattern.compile("[\\w=-]++\\.[\\w=-]++\\.[\\w=-]*+");
-    /** Below the 10 seconds of the AMQP handshake. A slower fetch goes on, and serves the next login. */
+    /** Shorter than the AMQP handshake timeout of 10 seconds. A slower fetch continues, and serves the next login. */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final OAuthSettings settings;
@@ -75,7 +75,7 @@ public final class OAuthBackend implements AuthBackend {
                 .handle(OAuthBackend::toLoginResult);
     }
 
-    /** As in RabbitMQ, a token that only authorizes gives no tags. */
+    /** As in RabbitMQ, a token that is only used for authorization grants no tags. */
     @Override
     public CompletionStage<LoginResult> authorize(String user, byte @Nullable [] password, Consumer<String> notes) {
         return authenticate(user, password, notes).thenApply(result -> {

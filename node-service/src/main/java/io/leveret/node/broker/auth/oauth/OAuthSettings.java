@@ -5,11 +5,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which tokens a node accepts.
+ * The settings that determine which tokens a node accepts.
  *
- * @param servers by their ids, which are audiences
- * @param fallbackServer the one for tokens that name none of them; null if the audience is verified
- * @param otherIssuers values of {@code iss} that count besides a provider's issuer
+ * @param servers the resource servers, keyed by id, which is also their audience
+ * @param fallbackServer the resource server for tokens that match no audience; null if the audience is verified
+ * @param otherIssuers values of {@code iss} that are accepted in addition to the provider's issuer
  */
 public record OAuthSettings(
         Map<String, ResourceServer> servers,

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules for the tokens of one audience.
  *
- * @param type that of the entries of {@code authorization_details} that count; empty for none
- * @param additionalScopesKey a claim with more scopes; empty for none
- * @param aliases the scopes that others stand for; null if the setting is absent
- * @param usernameClaims tried before {@code sub} and {@code client_id}
+ * @param type the type of the {@code authorization_details} entries to use; empty for none
+ * @param additionalScopesKey the name of a claim with additional scopes; empty for none
+ * @param aliases maps each alias to its scopes; null if the setting is absent
+ * @param usernameClaims the claims to try before {@code sub} and {@code client_id}
  */
 public record ResourceServer(
         String id,
@@ -26,16 +26,17 @@ public record ResourceServer(
         Provider provider) {
 
     /**
-     * @param byId the static keys, which win over published ones
-     * @param defaultId for a token without {@code kid}
-     * @param algorithms those that are allowed
+     * @param byId the static keys, which take precedence over published ones
+     * @param defaultId the key id for a token without {@code kid}
+     * @param algorithms the allowed signature algorithms
      */
     public record KeyConfig(
             Map<String, SigningKey> byId, @Nullable String defaultId, Set<String> algorithms) {}
 
     /**
-     * @param issuer loses its query, such as Entra ID's {@code ?appid=}: neither discovery nor a token's {@code iss} has one
-     * @param jwks null to find it by discovery, if there is an issuer
+     * @param issuer the issuer URL. Its query, such as Entra ID's {@code ?appid=}, is removed, because neither
+     *     discovery nor a token's {@code iss} has one.
+     * @param jwks the JWKS URL; null to discover it from the issuer, if there is one
      */
     public record Provider(
             @Nullable String issuer, @Nullable WebAddress jwks, ClientTls tls) {

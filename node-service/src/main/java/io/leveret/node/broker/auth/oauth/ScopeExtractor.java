@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Collects a token's scopes, with their prefixes, from all the claims in which RabbitMQ 3.13.7 looks. Pure. */
+/** Extracts a token's scopes, with their prefixes, from all the claims that RabbitMQ 3.13.7 reads. Deterministic. */
 final class ScopeExtractor {
     private static final Set<String> PERMISSIONS = Set.of("configure", "write", "read");
     private static final Set<String> TAGS = Set.of("administrator", "monitoring", "policymaker", "management");
@@ -23,7 +23,7 @@ final class ScopeExtractor {
         scopes.addAll(Claims.spaceSeparated(additionalClaim));
         Claims.spaceSeparated(Claims.field(additionalClaim, server.id()))
                 .forEach(each -> scopes.add(server.id() + "." + each));
-        // Keycloak's requesting party tokens.
+        // Keycloak's requesting party tokens list their scopes under authorization.permissions.
         for (Object each : Claims.array(Claims.field(claims.get("authorization"), "permissions"))) {
             scopes.addAll(Claims.strings(Claims.field(each, "scopes")));
         }
@@ -44,7 +44,7 @@ final class ScopeExtractor {
         return scopes;
     }
 
-    /** RabbitMQ 3.13.7 loses the others, and the same files must not give more rights here. */
+    /** Drops all other scopes, as RabbitMQ 3.13.7 does, so that the same configuration grants no extra permissions. */
     private static void retainOnly(Set<String> scopes, List<String> retained, String key, Consumer<String> notes) {
         scopes.stream()
                 .filter(scope -> !retained.contains(scope))
@@ -64,7 +64,7 @@ final class ScopeExtractor {
         }
     }
 
-    /** An entry of a rich authorization request (RFC 9396). */
+    /** Returns the scopes for one entry of a rich authorization request (RFC 9396). */
     private static List<String> scopesOfDetail(Object detail, String id) {
         List<String> scopes = new ArrayList<>();
         for (String location : Claims.strings(Claims.field(detail, "locations"))) {
@@ -87,7 +87,7 @@ final class ScopeExtractor {
         return scopes;
     }
 
-    /** Of a location such as {@code cluster:finance/vhost:shop/queue:orders}. */
+    /** Parses a location such as {@code cluster:finance/vhost:shop/queue:orders}. */
     private static Map<String, String> parseLocation(String location) {
         Map<String, String> attributes = new HashMap<>();
         for (String segment : location.split("/")) {

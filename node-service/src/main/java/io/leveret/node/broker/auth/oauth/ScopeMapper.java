@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns a token's scopes into tags and the state of {@link TokenAuthorizer}, and notes each that it drops. Pure. */
+/** Maps a token's scopes to tags and {@link TokenAuthorizer} state, and reports dropped scopes. Deterministic. */
 final class ScopeMapper {
     private static final String TAG_PREFIX = "tag:";
-    /** RabbitMQ takes no name with a dot or a star, and no brace without its partner. */
+    /** Matches a variable or an unbalanced brace. RabbitMQ rejects the latter, and names with a dot or an asterisk. */
     private static final Pattern VARIABLE = Pattern.compile("\\{(?:([^{}.*]+)})?");
 
     private final Map<String, Object> claims;
@@ -56,7 +56,7 @@ final class ScopeMapper {
         } else if (scope.key() == null || !text.contains("{")) {
             state.add(text);
         } else {
-            // Variables count only in the check of a routing key. Other checks take the braces literally.
+            // Variables are only expanded in routing key checks. Other checks treat the braces as literals.
             state.add(text.substring(0, text.lastIndexOf('/')));
             addTopicScope(text);
         }
@@ -70,7 +70,7 @@ final class ScopeMapper {
             String name = variable.group(1);
             String value =
                     variable.group().equals(TokenAuthorizer.VHOST_VARIABLE) ? TokenAuthorizer.VHOST_VARIABLE : null;
-            // RabbitMQ has made lists of these two.
+            // RabbitMQ converts these two claims to lists, so they cannot be used as variables.
             if (value == null && name != null && !name.equals("aud") && !name.equals("scope")) {
                 value = claims.get(name) instanceof String claim ? TokenAuthorizer.escape(claim) : null;
             }

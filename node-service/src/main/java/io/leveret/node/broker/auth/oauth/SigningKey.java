@@ -34,8 +34,9 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that verifies tokens. Its type decides which algorithms it takes, so a public key is never the secret of an HMAC.
- * The factories throw {@link IllegalArgumentException}, with a message that has no part of the key. Pure.
+ * A key that verifies tokens. Its type determines the algorithms that it supports, so a public key is never used as an
+ * HMAC secret. The factory methods throw {@link IllegalArgumentException}, whose message contains no key material.
+ * Deterministic.
  */
 public final class SigningKey {
     public static final List<String> ALGORITHMS = List.of(
@@ -43,7 +44,7 @@ public final class SigningKey {
             "EdDSA", "Ed25519", "Ed448");
 
     private final Key key;
-    /** The only algorithm that the key is meant for, if it names one. */
+    /** The only algorithm that the key may be used with; null if the key does not specify one. */
     private final @Nullable String requiredAlgorithm;
 
     private SigningKey(Key key, @Nullable String requiredAlgorithm) {
@@ -51,7 +52,7 @@ public final class SigningKey {
         this.requiredAlgorithm = requiredAlgorithm;
     }
 
-    /** Reads a JWK, or a public key or certificate in PEM. */
+    /** Parses a JWK, or a PEM-encoded public key or certificate. */
     public static SigningKey parse(String text) {
         try {
             return text.strip().startsWith("{")
@@ -73,12 +74,12 @@ public final class SigningKey {
                 return new JcaPEMKeyConverter().getPublicKey(keyInfo);
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException invalid) {
-            // Refused below.
+            // Rejected below.
         }
         throw new IllegalArgumentException("expected a public key or a certificate in PEM, or a JWK");
     }
 
-    /** Reads only the fields that make the key, because providers add others that a strict parser refuses. */
+    /** Reads only the fields that define the key, because providers add others that a strict parser rejects. */
     public static SigningKey ofJwk(Map<?, ?> jwk) {
         String requiredAlgorithm = jwk.get("alg") instanceof String name && ALGORITHMS.contains(name) ? name : null;
         try {
@@ -101,7 +102,7 @@ public final class SigningKey {
             case "OKP" ->
                 edwardsKey(stringField(jwk, "crv"), base64Field(jwk, "x").decode());
             case "oct" -> new SecretKeySpec(base64Field(jwk, "k").decode(), "HMAC");
-            // The form of Cloud Foundry's UAA.
+            // The key type used by Cloud Foundry's UAA.
             case "MAC" -> new SecretKeySpec(stringField(jwk, "value").getBytes(StandardCharsets.UTF_8), "HMAC");
             default -> throw new IllegalArgumentException("the JWK's kty is not RSA, EC, OKP, oct or MAC");
         };
@@ -143,7 +144,7 @@ public final class SigningKey {
         return matchesKeyType && (requiredAlgorithm == null || requiredAlgorithm.equals(algorithm));
     }
 
-    /** @param token with an algorithm that this key {@link #supports} */
+    /** Verifies the signature of a token, whose algorithm must be one that this key {@link #supports}. */
     boolean verifySignature(JWSObject token) {
         byte[] signature = token.getSignature().decode();
         try {
@@ -152,13 +153,13 @@ public final class SigningKey {
             } else if (key instanceof ECPublicKey ec) {
                 return token.verify(new ECDSAVerifier(ec));
             } else if (key instanceof EdECPublicKey edwardsKey) {
-                // Nimbus needs another library for this.
+                // Nimbus would need an additional library for EdDSA.
                 Signature verifier = Signature.getInstance("EdDSA");
                 verifier.initVerify(edwardsKey);
                 verifier.update(token.getSigningInput());
                 return verifier.verify(signature);
             }
-            // Nimbus refuses the short secrets that RabbitMQ takes.
+            // Nimbus rejects the short secrets that RabbitMQ accepts.
             Mac mac = Mac.getInstance(token.getHeader().getAlgorithm().getName().replace("HS", "HmacSHA"));
             mac.init(key);
             return MessageDigest.isEqual(mac.doFinal(token.getSigningInput()), signature);

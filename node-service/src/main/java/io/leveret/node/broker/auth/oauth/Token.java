@@ -14,14 +14,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A JWT whose header and claims are acceptable. Nothing of it counts until {@link #verify} has checked the signature. The
- * claims come first, so that a token that is refused anyway causes no request for keys. Methods throw
- * {@link InvalidTokenException}. Pure.
+ * A JWT with a valid header and claims. It must not be trusted until {@link #verify} has checked the signature. The
+ * claims are validated first, so that an invalid token never triggers a key fetch. Methods throw
+ * {@link InvalidTokenException}. Deterministic.
  */
 final class Token {
     static final String NOT_A_JWT = "the password is not a signed JWT (opaque and encrypted tokens are not supported)";
 
-    /** For a provider whose clock is ahead. There is none for the expiry, as in RabbitMQ. */
+    /** Allowed clock skew for a provider whose clock is ahead. As in RabbitMQ, the expiry has no leeway. */
     static final Duration NOT_BEFORE_LEEWAY = Duration.ofSeconds(60);
 
     private static final long MAX_TIMESTAMP_MILLIS =
@@ -57,7 +57,8 @@ final class Token {
         keyId = id;
     }
 
-    @SuppressWarnings("IllegalCatch") // the parser also throws unchecked exceptions, and all may quote the password
+    @SuppressWarnings(
+            "IllegalCatch") // the parser also throws unchecked exceptions, and any of them may quote the password
     private static JWSObject parse(String text) {
         if (text.endsWith(".")) {
             throw new InvalidTokenException("the token is unsigned");
@@ -114,7 +115,7 @@ final class Token {
         }
     }
 
-    /** Returns the expiry. */
+    /** Validates the claims {@code nbf} and {@code exp}, and returns the expiry time. */
     private static long checkTimes(Map<String, Object> claims, OAuthSettings settings, long nowMillis) {
         long validFrom = timeClaimMillis(claims, "nbf", 0);
         long expiry = timeClaimMillis(claims, "exp", Account.NEVER);
@@ -146,7 +147,7 @@ final class Token {
         return keyId;
     }
 
-    /** Returns the account, if the key has signed the token. */
+    /** Verifies the signature with the given key, and returns the account. */
     Account verify(SigningKey key, Consumer<String> notes) {
         String algorithm = jws.getHeader().getAlgorithm().getName();
         String keyDescription = "the key " + Claims.quote(keyId);

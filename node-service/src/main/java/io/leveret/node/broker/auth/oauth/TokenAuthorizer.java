@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a token's scopes allow. The state of its account has them without their prefix. One that had variables is there
- * again after {@link #TOPIC_SCOPE_PREFIX}, with the claims replaced, and that form counts only for routing keys. Any thread.
+ * Authorizes by a token's scopes, which the account's state lists without their prefix. A scope with variables is
+ * listed a second time, prefixed with {@link #TOPIC_SCOPE_PREFIX} and with the claims substituted. That form only
+ * applies to routing keys. Thread-safe.
  */
 final class TokenAuthorizer implements Authorizer {
     static final String TOPIC_SCOPE_PREFIX = "topic ";
@@ -20,7 +21,7 @@ final class TokenAuthorizer implements Authorizer {
 
     private final List<Scope> scopes = new ArrayList<>();
     private final List<String> templates = new ArrayList<>();
-    /** A connection has one vhost, so it parses the templates once. */
+    /** The templates expanded for the most recent vhost. A connection has only one, so they are parsed once. */
     private volatile @Nullable ExpandedScopes expanded;
 
     private record ExpandedScopes(VhostName vhost, List<Scope> scopes) {}
@@ -37,8 +38,8 @@ final class TokenAuthorizer implements Authorizer {
     }
 
     /**
-     * A variable's value as a part of a scope, in which a star is no wildcard. Null for a value that RabbitMQ would split
-     * or decode, so that it does not match itself there.
+     * Escapes a variable's value for use in a scope, so that an asterisk is not a wildcard. Returns null for a value
+     * that RabbitMQ would split or decode, and that would therefore not match itself in RabbitMQ.
      */
     static @Nullable String escape(String value) {
         return value.chars().anyMatch(each -> each == '/' || each == '%' || each == '+')
@@ -72,7 +73,7 @@ final class TokenAuthorizer implements Authorizer {
     @Override
     public List<Scope> scopesIn(VhostName vhost) {
         List<Scope> plainScopes = restrictToVhost(vhost, scopes);
-        // A scope also allows its names, which one for routing keys alone must not.
+        // A listed scope also grants access to its resources, so omit topic scopes that no plain scope covers.
         Stream<Scope> topics = restrictToVhost(vhost, topicScopes(vhost)).stream()
                 .filter(topic -> plainScopes.stream().anyMatch(scope -> coversNames(scope, topic)));
         return Stream.concat(plainScopes.stream(), topics).distinct().toList();

@@ -5,25 +5,25 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads messages from the journal whose bodies are not in memory. */
+/** Reads messages from the journal when their bodies are not in memory. */
 public interface BodyReader {
     /**
-     * Reads up to {@link ReadAhead#MAX_READ_MESSAGES} messages without blocking the caller. The answer comes later, on the
-     * queue's executor. If a record is damaged, the reader gets the message from another replica.
+     * Reads up to {@link ReadAhead#MAX_READ_MESSAGES} messages asynchronously. The callback runs later, on the queue's
+     * executor. A corrupt record is fetched from another replica instead.
      */
     void read(List<Request> requests, BodyCallback callback);
 
     /** A message to read, and its current position in the journal. */
     record Request(MessageId id, long position) {}
 
-    /** The answer to one call. */
+    /** Callback for the result of a read. */
     @FunctionalInterface
     interface BodyCallback {
         /**
          * Called once for each {@link #read}.
          *
-         * @param messages one for each request, in the same order; null if the record has moved, so that the message
-         *     must be requested again at its new position
+         * @param messages one per request, in order; null if the record has moved and must be requested again at its
+         *     new position
          */
         void onRead(List<@Nullable Message> messages);
     }

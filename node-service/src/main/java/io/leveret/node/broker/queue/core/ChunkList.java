@@ -6,23 +6,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of a queue in the order of their ids. No chunk is empty. They use a part of a larger array, so removing
- * the first chunk is O(1), and appending one is O(1) amortised.
+ * The chunks of a queue, in id order. No chunk is empty. They occupy a slice of a larger array, so removing the first
+ * chunk is O(1), and appending one is amortised O(1).
  *
- * <p>A chunk is identified by its place in that array. {@link #modCount} grows whenever a place or a slot may refer to
- * something else than before. A {@link MessageCursor} then searches its message again.
+ * <p>A chunk is identified by its position in that array. {@link #modCount} is incremented whenever chunk positions or
+ * slots may have shifted, which makes a {@link MessageCursor} look up its message again.
  */
 final class ChunkList {
     static final long NOT_FOUND = -1;
 
     /** Chunks with fewer slots than this are not compacted. */
     private static final int MIN_SLOTS_TO_COMPACT = 64;
-    /**
-     * The largest chunk that an empty queue keeps for its next message. There may be many empty queues, so it is small.
-     */
+    /** Maximum size of the chunk that an empty queue keeps for reuse. Small, as there may be many empty queues. */
     private static final int MAX_SPARE_SLOTS = 64;
 
-    /** The largest array that an empty queue keeps. */
+    /** Maximum length of the chunk array that an empty queue retains. */
     private static final int MAX_RETAINED_CHUNKS = 64;
 
     private LiveChunk[] array = new LiveChunk[2];
@@ -65,7 +63,7 @@ final class ChunkList {
         return found;
     }
 
-    /** The chunk and slot of a live message, or {@link #NOT_FOUND}. */
+    /** Returns the chunk position and slot of a live message, packed into a long, or {@link #NOT_FOUND}. */
     long locate(long epoch, long index) {
         int position = floor(epoch, index);
         if (position < head || array[position].epoch != epoch) {
@@ -75,7 +73,7 @@ final class ChunkList {
         return slot < 0 || !array[position].isLive(slot) ? NOT_FOUND : (long) position << 32 | slot;
     }
 
-    /** The place of the last chunk that starts at or before the id. It is below {@link #head} if there is none. */
+    /** Returns the position of the last chunk starting at or before the id; less than {@link #head} if none does. */
     int floor(long epoch, long index) {
         if (lastFloor >= head
                 && lastFloor < end
@@ -103,9 +101,9 @@ final class ChunkList {
     }
 
     /**
-     * Moves the cursor to the next message that is live (or ready), beginning with its own position.
+     * Advances the cursor to the first live (or ready) message at or after its position.
      *
-     * @return false if there is none; then the cursor is at the end
+     * @return false if there is none, in which case the cursor is left at the end
      */
     boolean find(MessageCursor cursor, boolean readyOnly) {
         if (head == end) {
@@ -160,9 +158,9 @@ final class ChunkList {
     }
 
     /**
-     * Finds or creates a slot for the message, and fills it.
+     * Stores the message in an existing or new slot.
      *
-     * @return its chunk, or null if the message is there already
+     * @return its chunk, or null if the message is already present
      */
     @Nullable
     LiveChunk insert(LiveMessage entry) {
@@ -214,7 +212,7 @@ final class ChunkList {
         return chunk.count < LiveChunk.MAX_SLOTS && chunk.canStoreIndex(index);
     }
 
-    /** Removes a half that has no live message after a chunk was split. */
+    /** After a split, removes either half if it has no live messages. */
     private void removeEmptyHalf(int right) {
         LiveChunk left = array[right - 1];
         if (array[right].liveCount == 0) {
@@ -240,9 +238,9 @@ final class ChunkList {
     }
 
     /**
-     * Inserts a chunk before the one at this place.
+     * Inserts a chunk before the one at the given position.
      *
-     * @return its place
+     * @return the position of the inserted chunk
      */
     private int insertChunk(int position, LiveChunk chunk) {
         if (position == end && head < end && end < array.length) {
@@ -266,10 +264,7 @@ final class ChunkList {
         return insertPosition;
     }
 
-    /**
-     * Moves the chunks so that there is room on both sides. Most room is at the end, because most new chunks are
-     * appended.
-     */
+    /** Moves the chunks to free up space at both ends, mostly at the back, where most chunks are added. */
     private void growOrShift() {
         int size = end - head;
         LiveChunk[] target = size > array.length / 2 ? new LiveChunk[2 * array.length] : array;
@@ -284,9 +279,9 @@ final class ChunkList {
     }
 
     /**
-     * Removes an empty chunk, and compacts one whose messages are mostly removed.
+     * Removes the chunk if it is empty, or compacts it if most of its messages have been removed.
      *
-     * @return the place of the next chunk
+     * @return the position of the next chunk
      */
     int removeOrCompact(int position) {
         LiveChunk chunk = array[position];

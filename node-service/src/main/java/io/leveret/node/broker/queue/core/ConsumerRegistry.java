@@ -13,17 +13,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of a queue. Admits them, and chooses the single active consumer. A passive subscription, which
- * serves basic.get, does not count as a consumer.
+ * Tracks the subscriptions of a queue, enforces exclusivity, and selects the single active consumer. A passive
+ * subscription, which serves basic.get, does not count as a consumer.
  */
 final class ConsumerRegistry {
-    /** All consumers, in the order of their subscription. */
+    /** All consumers, in subscription order. */
     private final Set<SubscriptionState> consumers = new LinkedHashSet<>();
     /** All subscriptions that may have unsettled deliveries, including cancelled and passive ones. */
     private final Set<SubscriptionState> subscriptions = new LinkedHashSet<>();
 
     private final DeliveryScheduler scheduler = new DeliveryScheduler();
-    /** Bridges that fetch messages for these consumers. Null without any, as for most queues. */
+    /** Callbacks of the bridges that fetch messages for these consumers. Null if there are none, as is usual. */
     private @Nullable Set<Runnable> demandListeners;
 
     private boolean isSingleActive;
@@ -66,7 +66,7 @@ final class ConsumerRegistry {
     }
 
     /**
-     * The subscription gets no more deliveries.
+     * Stops deliveries to the subscription.
      *
      * @return whether it was the last consumer
      */
@@ -97,8 +97,8 @@ final class ConsumerRegistry {
     }
 
     /**
-     * Chooses the single active consumer. The current one stays. If it is gone, the first consumer with the highest
-     * priority follows.
+     * Selects the single active consumer: the current one if it still exists, otherwise the oldest consumer with the
+     * highest priority.
      */
     private void selectActiveConsumer() {
         SubscriptionState active = null;
@@ -114,7 +114,7 @@ final class ConsumerRegistry {
         }
     }
 
-    /** @param readyCount messages that wait for a consumer */
+    /** @param readyCount the number of ready messages */
     QueueDemand demand(long readyCount, @Nullable Runnable onConsumersGone) {
         int count = 0;
         boolean hasCapacity = false;

@@ -13,35 +13,32 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that leave their queue through the dead-letter exchange. They count as out until their targets have
- * committed them; then they are settled.
+ * Forwards messages that leave a queue through its dead-letter exchange. They count as unacked until their targets have
+ * committed them, and are then settled.
  *
  * <pre>
- * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets forget
+ * waiting ─(body in memory or read back)─► in flight ─committed─► Settled(dead-lettered) ─committed─► targets drop ids
  * </pre>
  *
- * Bounds: in flight ≤ {@link #MAX_IN_FLIGHT}, and what the {@link MessagePool} grants before a body is read or sent;
- * expiry and max-length pause at {@link #MAX_WAITING}; deliveries pause at
- * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Letters that make no progress move to
- * {@link Use#STALLED} if other queues wait for their memory.
+ * Bounds: at most {@link #MAX_IN_FLIGHT} in flight, with memory reserved from the {@link MessagePool} before a body is
+ * read or sent. Expiry and max-length drops pause at {@link #MAX_WAITING} waiting messages. Deliveries pause at
+ * {@link #MAX_REJECTED}, which is reached when consumers reject everything. Dead letters that make no progress move to
+ * {@link Use#STALLED} if other queues are waiting for their memory.
  */
 final class DeadLetterForwarder {
     static final int MAX_IN_FLIGHT = 256;
     static final int MAX_WAITING = 1024;
-    /** The bound for messages that consumers rejected. Each takes two small objects, so all take some megabytes. */
+    /** Maximum backlog of messages rejected by consumers. At two small objects each, that is a few megabytes. */
     static final int MAX_REJECTED = 1 << 16;
-    /**
-     * The bound for dead letters of refused publishes in flight. These messages are not in the queue. Further ones are
-     * dropped.
-     */
+    /** Maximum dead letters in flight for refused publishes, which are not in the queue. Any more are dropped. */
     static final int MAX_REFUSED = 4096;
 
-    /** A queue may always have one dead letter of this size in flight, even if unavailable targets block the pool. */
+    /** A queue may always have one dead letter of this size in flight, even if unavailable targets exhaust the pool. */
     private static final int GUARANTEED_BYTES = 4 << 10;
 
     private static final long STALL_CHECK_NANOS = 1_000_000_000;
     private static final int STALLED_AFTER_CHECKS = 2;
-    /** After so many checks without a commit, publishes no longer wait for the target. */
+    /** Number of stall checks without a commit after which publishes are no longer throttled. */
     private static final int MAX_THROTTLED_CHECKS = 5;
 
     private final SerialExecutor executor;
@@ -58,7 +55,7 @@ final class DeadLetterForwarder {
     private final ArrayDeque<UncommittedSettle> uncommittedSettles = new ArrayDeque<>();
     private int inFlight;
     private int inFlightRefused;
-    /** The bytes of the claim for the first waiting message; 0 without one. */
+    /** The bytes claimed for the first waiting message, or 0 if there is no claim. */
     private long claimedBytes;
 
     /** The bytes in flight that count against {@link #memory}. */
@@ -68,33 +65,29 @@ final class DeadLetterForwarder {
 
     private boolean isStallCheckScheduled;
     private int checksSinceCommit;
-    /** Whether the dead letters of refused publishes have exceeded {@link #memory} since none was last in flight. */
+    /** Set when the dead letters of refused publishes exceed {@link #memory}; cleared once none is in flight. */
     private boolean isOverflowing;
 
     private @Nullable Runnable onThrottleEnd;
     private boolean isClaimPending;
     private boolean isReading;
     private boolean isClosed;
-    /** All messages before this one have left the queue, and that is committed. */
+    /** All messages before this id have left the queue, and their removal is committed. */
     private MessageId floor = MessageId.ZERO;
-    /** The next floor. It counts when {@link #nextFloorEvent} is committed. */
+    /** The next floor, which takes effect once {@link #nextFloorEvent} is committed. */
     private @Nullable MessageId nextFloor;
 
     private MessageId nextFloorEvent = MessageId.ZERO;
 
     private record PendingDeadLetter(MessageId id, QueueEvent.Reason reason) {}
 
-    /** A message for which so many bytes are reserved. */
+    /** A dead letter and the bytes reserved for it. */
     private record ReservedDeadLetter(PendingDeadLetter pending, long bytes) {}
 
-    /** Dead letters whose settles are committed with this event. */
+    /** Dead letters whose settlement is committed once the given event is. */
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
 
-    /**
-     * Creates an empty set of dead letters.
-     *
-     * @param onProgress called when a dead letter was committed or read from disk, or memory was granted
-     */
+    /** @param onProgress called when a dead letter has been committed or read from disk, or memory has been granted */
     DeadLetterForwarder(
             SerialExecutor executor,
             LiveMessages live,
@@ -123,7 +116,7 @@ final class DeadLetterForwarder {
         return waiting.size() >= MAX_REJECTED;
     }
 
-    /** The number of messages that wait for their target. */
+    /** Returns the number of messages that are waiting or in flight. */
     int count() {
         return waiting.size() + inFlight;
     }
@@ -132,14 +125,14 @@ final class DeadLetterForwarder {
         return inFlight > 0 || isReading;
     }
 
-    /** Adds a message that must leave the queue. It is no longer ready. */
+    /** Queues a message for dead-lettering. The caller has already marked it as unacked. */
     void add(long epoch, long index, QueueEvent.Reason reason) {
         waiting.add(new PendingDeadLetter(new MessageId(epoch, index), reason));
     }
 
     /**
-     * Sends a refused publish to the dead-letter exchange. It is in memory already and cannot wait on disk, so it overflows into
-     * {@link Use#STALLED}, and further publishes are throttled.
+     * Sends a refused publish to the dead-letter exchange. The message is already in memory and cannot wait on disk, so
+     * any excess is charged to {@link Use#STALLED}, and further publishes are throttled.
      */
     void sendRefusedPublish(Message message) {
         int bytes = message.memoryBytes();
@@ -190,7 +183,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /** Sends waiting messages in their order, as far as the bounds allow. */
+    /** Sends waiting messages in order, as far as the limits allow. */
     void sendWaiting() {
         List<ReservedDeadLetter> batch = new ArrayList<>();
         List<BodyReader.Request> requests = new ArrayList<>();
@@ -215,7 +208,7 @@ final class DeadLetterForwarder {
             }
         }
         if (claimedBytes > 0 && !isClaimPending) {
-            memory.release(claimedBytes); // its message has left the queue
+            memory.release(claimedBytes); // the claimed message has left the queue
             claimedBytes = 0;
         }
 
@@ -225,7 +218,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /** Keeps a queue with an unavailable target from filling {@link Use#STALLED}. Its next commit causes another attempt. */
+    /** Keeps a queue with an unavailable target from filling {@link Use#STALLED}. Its next commit triggers a retry. */
     private boolean isStalledLimitReached(long bytes) {
         return stalledBytes > 0 && inFlight > 0 && stalledBytes + bytes > pool.limit(Use.DEAD_LETTERS) / 4;
     }
@@ -268,7 +261,10 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /** Releases the memory of a committed letter. Active bytes go first, because the stalled letters may still be in flight. */
+    /**
+     * Releases the memory of a committed dead letter, active bytes first, because the stalled messages may still be in
+     * flight.
+     */
     private void release(long bytes) {
         long active = Math.min(bytes, activeBytes);
         activeBytes -= active;
@@ -288,10 +284,13 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /** Reserves memory for a message while no other is in flight. After false, {@link #onProgress} runs when it is granted. */
+    /**
+     * Reserves memory for a message while no other is in flight. If this returns false, {@link #onProgress} runs once
+     * the memory is granted.
+     */
     private boolean claim(long bytes) {
         if (claimedBytes == 0) {
-            // The pool never refuses a holder its first small message, which is no bound with thousands of queues.
+            // The pool always grants a holder its first small message, which adds up with thousands of queues.
             claimedBytes = bytes <= GUARANTEED_BYTES ? bytes : Math.max(bytes, MessagePool.SMALL_BYTES + 1);
             isClaimPending = !memory.claim(claimedBytes, () -> executor.execute(this::onClaimGranted));
         }
@@ -350,9 +349,9 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * All settles so far have been appended to the log.
+     * Called when all settlements so far have been appended to the log.
      *
-     * @param event the last event of the log, which is not older than the settles
+     * @param event the last appended event, which is no older than those settlements
      */
     void onLogged(MessageId event) {
         if (!settlingIds.isEmpty()) {
@@ -361,9 +360,10 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * All events up to a point are committed. Targets may forget the dead letters that were settled by then.
+     * Called when all events up to {@code commitPoint} are committed. Notifies the targets of the dead letters settled
+     * by then, so that they can discard the ids.
      *
-     * @param logEnd the last event of the log
+     * @param logEnd the last event in the log
      */
     void onCommitted(MessageId commitPoint, MessageId logEnd) {
         UncommittedSettle first = uncommittedSettles.peek();
@@ -383,8 +383,8 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * Makes the oldest message the next floor. It counts only when the current end of the log is committed, because
-     * until then a message that has left may return.
+     * Makes the oldest message the next floor. It takes effect only when the current end of the log is committed,
+     * because until then a removal may be undone.
      */
     private void advanceFloor(MessageId commitPoint, MessageId logEnd) {
         MessageId next = nextFloor;
@@ -406,7 +406,7 @@ final class DeadLetterForwarder {
         sink.close();
     }
 
-    /** A message has left a queue without a dead-letter exchange. */
+    /** Called when a message is dropped because the queue has no dead-letter exchange. */
     void onDropped(QueueEvent.Reason reason) {
         sink.onDropped(reason);
     }

@@ -6,8 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Finds ready messages by their deadlines, wherever they are in the queue. Each search takes a step for every 512
- * messages, and needs no memory between searches.
+ * Finds ready messages by deadline, anywhere in the queue. A scan takes one step per 512 messages, and no state is kept
+ * between scans.
  */
 final class DeadlineScanner {
     private final LiveMessages live;
@@ -16,7 +16,7 @@ final class DeadlineScanner {
         this.live = live;
     }
 
-    /** A time before which no ready message has its deadline. */
+    /** Returns a lower bound on the deadlines of the ready messages. */
     long earliestDeadline() {
         long earliest = LiveMessage.NEVER;
         MessageCursor cursor = new MessageCursor();
@@ -28,9 +28,9 @@ final class DeadlineScanner {
     }
 
     /**
-     * Marks messages as unacked whose deadline has come.
+     * Marks messages whose deadline has passed as unacked.
      *
-     * @return at most {@code maxCount} of them, the earliest deadline first
+     * @return at most {@code maxCount} of them, earliest deadline first
      */
     List<MessageId> takeDue(long nowMillis, int maxCount) {
         List<DueMessage> due = new ArrayList<>();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deliveries in flight to a subscriber on another executor. The queue fills the batch and hands it over. The
- * subscriber's executor delivers the messages and reports back, so that the queue may send more.
+ * subscriber's executor delivers the messages and then notifies the queue, which may send more.
  */
 final class DeliveryBatch implements Runnable {
     private final Subscriber subscriber;
@@ -18,18 +18,14 @@ final class DeliveryBatch implements Runnable {
     private final Consumer<DeliveryBatch> onDelivered;
     private final List<Message> messages = new ArrayList<>();
     private final LongList numbers = new LongList();
-    /** The epoch and index of each message, beginning with the first one for which {@link #setNextId} was called. */
+    /** The epoch and index of each message, starting with the first for which {@link #setNextId} was called. */
     private @Nullable LongList ids;
 
     private long bytes;
-    /** The part of the bytes that has a reservation in {@link DeliveryMemory}. */
+    /** The number of bytes that are reserved in {@link DeliveryMemory}. */
     long reservedBytes;
 
-    /**
-     * Creates an empty batch.
-     *
-     * @param onDelivered called on the queue's executor when the subscriber has the batch
-     */
+    /** @param onDelivered called on the queue's executor once the subscriber has received the batch */
     DeliveryBatch(Subscriber subscriber, SerialExecutor queueExecutor, Consumer<DeliveryBatch> onDelivered) {
         this.subscriber = subscriber;
         this.queueExecutor = queueExecutor;
@@ -43,8 +39,7 @@ final class DeliveryBatch implements Runnable {
     }
 
     /**
-     * Sets the id of the message that is added next. After the first call, it must be called for every message of the
-     * batch.
+     * Sets the id of the next message to be added. Once called, it must be called for every later message of the batch.
      */
     void setNextId(long epoch, long index) {
         LongList idList = ids;
@@ -69,7 +64,7 @@ final class DeliveryBatch implements Runnable {
     public void run() {
         for (int i = 0; i < messages.size(); i++) {
             long number = numbers.get(i);
-            // If only the last messages of the batch have ids, the ids belong to these.
+            // The list may hold ids for only the last messages of the batch, so align it with the end.
             int idOffset = ids == null ? -1 : 2 * i - (2 * messages.size() - ids.size());
             if (ids != null && idOffset >= 0) {
                 subscriber.onMessageId(Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1));

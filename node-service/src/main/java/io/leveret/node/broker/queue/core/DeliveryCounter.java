@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How often each message has come back from consumers to a quorum queue. Consumers read it in the header {@code
- * x-delivery-count}, as in RabbitMQ. Only the leader counts, so the next leader begins anew.
+ * Counts how often consumers have requeued each message of a quorum queue. The count is delivered in the
+ * {@code x-delivery-count} header, as in RabbitMQ. It is not replicated, so a new leader starts from zero.
  *
- * <p>Owned by the queue's executor. Bound: twice the number of messages in the queue, and a few more.
+ * <p>Owned by the queue's executor. Bound: twice the number of messages in the queue, plus a small constant.
  */
 final class DeliveryCounter {
     private static final String HEADER = "x-delivery-count";
@@ -25,21 +25,21 @@ final class DeliveryCounter {
         this.live = live;
     }
 
-    /** A consumer has returned the message. @return how often that has happened now */
+    /** Records that a consumer has requeued the message, and returns the new count. */
     long increment(long epoch, long index) {
-        // Messages leave the queue in many ways, so those that have left are looked for when they are the most.
+        // Messages leave the queue in many ways, so prune stale entries lazily, once they are the majority.
         if (counts.size() > 2 * live.count() + PRUNE_SLACK) {
             counts.keySet().removeIf(id -> live.get(id) == null);
         }
         return counts.merge(new MessageId(epoch, index), 1L, Long::sum);
     }
 
-    /** The number of messages whose count is kept. */
+    /** Returns the number of messages that have a count. */
     int size() {
         return counts.size();
     }
 
-    /** The message as a consumer gets it. */
+    /** Returns the message with its delivery count header, or unchanged if it was never requeued. */
     Message withDeliveryCount(Message message, long epoch, long index) {
         Long count = counts.isEmpty() ? null : counts.get(new MessageId(epoch, index));
         if (count == null) {

@@ -10,21 +10,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the {@link Use#DELIVERIES} part of the {@link MessagePool} into four equal quotas.
+ * Divides the {@link Use#DELIVERIES} share of the {@link MessagePool} into four equal quotas.
  *
  * <ul>
- *   <li>Three <em>lanes</em> hold the reservations for small, medium and large messages, from before they are read until
- *       their subscribers have them. Each lane grants in FIFO order while it is below its quota, so every size passes, and no
- *       message waits behind those of another lane.
- *   <li>The <em>send backlog</em> is what client sockets have not accepted yet. While it is full, only the small lane grants,
- *       and connections move their backlogs to disk.
+ * <li>Three <em>lanes</em> hold the reservations for small, medium and large messages, from before they are read until
+ *     their subscribers receive them. Each lane grants in FIFO order while it is below its quota, so no size is
+ *     starved, and lanes do not block each other.
+ * <li>The <em>send backlog</em> is the data that client sockets have not accepted yet. While it is full, only the small
+ *     lane grants, and connections move their backlogs to disk.
  * </ul>
  *
- * <p>Thread-safe. Callbacks run on any thread while this object is locked, so they must not block. Bound: the quotas, and one
- * message for each lane.
+ * <p>Thread-safe. Callbacks may run on any thread and hold this object's lock, so they must not block. Bound: the
+ * quotas, and one message for each lane.
  */
 public final class DeliveryMemory {
-    /** The largest message of the small lane. */
+    /** Maximum size of a message in the small lane. */
     static final int MAX_SMALL_BYTES = MessagePool.SMALL_BYTES;
 
     private static final int MAX_MEDIUM_BYTES = 1 << 20;
@@ -53,7 +53,7 @@ public final class DeliveryMemory {
         this.share = pool.share(Use.DELIVERIES);
     }
 
-    /** Creates an instance with a pool of its own. */
+    /** Creates an instance with its own pool. */
     public static DeliveryMemory standalone() {
         return new DeliveryMemory(new MessagePool(HeapBudget.MESSAGES::bytes));
     }
@@ -80,13 +80,13 @@ public final class DeliveryMemory {
         return reservation;
     }
 
-    /** Reserves memory for a message that nobody needs yet. Returns null unless its lane has memory to spare. */
+    /** Reserves memory for a read-ahead, or returns null if the lane has no spare capacity. */
     synchronized @Nullable Reservation tryReserve(long bytes) {
         Lane lane = laneOf(bytes);
         return !lane.hasWaiters && mayGrant(lane) && bytes <= spareBytes(lane) ? reserve(bytes, () -> {}) : null;
     }
 
-    /** Records a change of the send backlog. These bytes are in memory already, so they are never refused. */
+    /** Records a change in the send backlog. These bytes are already in memory, so they are never refused. */
     public synchronized void addBacklog(long delta) {
         backlogBytes += delta;
         updateUsage(delta);
@@ -97,12 +97,12 @@ public final class DeliveryMemory {
         return isBacklogFull;
     }
 
-    /** Whether a connection that has so much of the send backlog keeps memory from others. */
+    /** Whether a connection that holds {@code ownBytes} of the send backlog is depriving others of memory. */
     public synchronized boolean isBacklogContended(long ownBytes) {
         return (isBacklogFull && backlogBytes > ownBytes) || isBacklogBlocking();
     }
 
-    /** Whether deliveries or links wait because the send backlog is full. */
+    /** Whether deliveries or links are waiting because the send backlog is full. */
     public synchronized boolean isBacklogBlocking() {
         return isBacklogFull && (medium.hasWaiters || large.hasWaiters || !backlogWaiters.isEmpty());
     }
@@ -131,7 +131,7 @@ public final class DeliveryMemory {
         return lane.bytes < quota() && (lane == small || !isBacklogFull);
     }
 
-    /** Long read-ahead may fill half of a lane. The other half still allows short batches. */
+    /** Large read-aheads may fill only half of a lane, which leaves the other half for small batches. */
     private long spareBytes(Lane lane) {
         long quota = quota();
         return Math.max(0, Math.max(quota / 2 - lane.bytes, Math.min(MAX_SMALL_BYTES, quota - lane.bytes)));
@@ -167,7 +167,7 @@ public final class DeliveryMemory {
         }
     }
 
-    /** Memory in one lane, or a place in its queue. */
+    /** A reservation in one lane, either granted or waiting. */
     public final class Reservation {
         private final Lane lane;
         private final long requestedBytes;
@@ -181,7 +181,7 @@ public final class DeliveryMemory {
             this.onGranted = onGranted;
         }
 
-        /** Whether {@link #reserve} queued the request. Only for the thread that made it. */
+        /** Whether {@link #reserve} queued the request. Only the requesting thread may call this. */
         public boolean hadToWait() {
             return hadToWait;
         }
@@ -190,17 +190,17 @@ public final class DeliveryMemory {
             return bytes;
         }
 
-        /** Whether others wait for this lane. Takes no lock. */
+        /** Whether other requests are waiting in this lane. Takes no lock. */
         boolean isContended() {
             return lane.hasWaiters;
         }
 
-        /** Whether a message of this size may use the request, in place of the message for which it was made. */
+        /** Whether a message of the given size may use this reservation instead of the original message. */
         boolean covers(long messageBytes) {
             return laneOf(messageBytes) == lane && messageBytes <= Math.max(MAX_SMALL_BYTES, 2 * requestedBytes);
         }
 
-        /** Grows towards the given size, as far as the lane has memory to spare. */
+        /** Grows the reservation up to the given size, as far as the lane has spare capacity. */
         void tryGrow(long maxBytes) {
             synchronized (DeliveryMemory.this) {
                 setBytes(Math.max(bytes, Math.min(maxBytes, bytes + spareBytes(lane))));

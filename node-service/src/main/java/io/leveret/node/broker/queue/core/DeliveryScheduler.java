@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the consumer of the next delivery. Consumers of the highest priority take turns; those of lower priorities
- * get what the higher ones cannot take. A consumer that can take nothing leaves the rotation until its state changes,
- * so that each decision costs O(1) however many consumers wait.
+ * Selects the consumer for the next delivery. Consumers of the highest priority are served round-robin, and lower
+ * priorities only when the higher ones are busy. A consumer without capacity leaves the rotation until its state
+ * changes, so that each decision costs O(1) regardless of how many consumers are waiting.
  *
  * <pre>
  * waiting ── activate (can take) ──► in rotation ── next (can take) ──► delivered to, then activate again
@@ -47,7 +47,7 @@ final class DeliveryScheduler {
         }
     }
 
-    /** Called when the consumer may be able to take a delivery. If so, it joins the end of the rotation. */
+    /** Adds the consumer to the end of the rotation if it can take a delivery and is not already in it. */
     void activate(SubscriptionState subscription) {
         if (!subscription.isInRotation && subscription.canTake()) {
             subscription.isInRotation = true;

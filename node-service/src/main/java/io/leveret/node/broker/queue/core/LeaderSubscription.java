@@ -3,15 +3,15 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.queue.Subscription;
 
 /**
- * A subscription at its queue's leader. All methods are called on the queue's executor, not on the subscriber's as at
- * the origin. Callers on another executor hand the call over, in order with their publishes.
+ * The leader's side of a subscription. Unlike at the origin, all methods are called on the queue's executor, not the
+ * subscriber's. Callers on another executor must hand calls over in order with their publishes.
  */
 public interface LeaderSubscription extends Subscription {
     /**
-     * Cancels, and takes back at once what the subscriber has not seen. So the next subscription gets it first, and in its
-     * order, although the deliveries are still on their way.
+     * Cancels the subscription and immediately requeues the deliveries that the subscriber has not received. The next
+     * subscription then gets them first and in order, even though they are still in flight.
      *
-     * @param lastReceived the number of the last delivery that the subscriber has seen
+     * @param lastReceived the number of the last delivery that the subscriber has received
      */
     void cancel(long lastReceived);
 }

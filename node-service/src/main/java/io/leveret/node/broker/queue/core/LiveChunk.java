@@ -7,26 +7,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #MAX_SLOTS} messages of one epoch in the order of their ids. Each field is stored in its own array. A
- * message takes 17 bytes, 4 more while bodies are in memory, 1 more if the queue has priorities, 8 more if messages
- * have deadlines, and 4 more if messages have long properties.
+ * Holds up to {@link #MAX_SLOTS} messages of one epoch in id order, with one array per field. A message takes 17 bytes,
+ * plus 4 while bodies are in memory, 1 if the queue has priorities, 8 if messages have deadlines, and 4 if messages
+ * have long properties.
  *
- * <p>The slot of a removed message stays and is marked as removed, until the chunk is compacted or removed itself.
+ * <p>A removed message leaves a tombstone in its slot until the chunk is compacted or removed.
  */
 final class LiveChunk {
     static final int MAX_SLOTS = 512;
     static final int MIN_SLOTS = 8;
 
     long epoch;
-    /** The index that is stored as offset 0. */
+    /** The message index that {@link #offsets} are relative to. */
     private long baseIndex;
     /** The number of slots in use, including removed ones. */
     int count;
-    /** All slots before this one are removed. */
+    /** All slots before this one are tombstones. */
     int first;
 
     int liveCount;
-    /** The number of messages that are not out for delivery. */
+    /** The number of ready messages. */
     int readyCount;
     /** The number of messages whose content is in memory. */
     int residentCount;
@@ -37,22 +37,20 @@ final class LiveChunk {
     private byte[] flags;
     private byte @Nullable [] priorities;
     private long @Nullable [] deadlines;
-    /** The sizes of long properties. */
+    /** The size of each message's properties, or 0 if they are short. */
     private int @Nullable [] headerSizes;
 
     private @Nullable Message @Nullable [] messages;
-    /** A {@link ChunkSnapshot} uses the arrays, so the next change needs new ones. */
+    /** Whether a {@link ChunkSnapshot} shares the arrays, so that they must be copied before the next write. */
     private boolean isShared;
-    /** No message has a position outside of these. */
+    /** Lower and upper bounds on the journal positions of the messages. */
     private long lowestPosition = Long.MAX_VALUE;
 
     private long highestPosition = Long.MIN_VALUE;
-    /** No ready message has an earlier deadline. */
+    /** Lower bound on the deadlines of the ready messages. */
     private long earliestDeadline = LiveMessage.NEVER;
 
-    /**
-     * The messages of a chunk at one moment, without what is in memory. Any thread may read it while the chunk changes.
-     */
+    /** An immutable snapshot of a chunk, without message contents. Any thread may read it while the chunk changes. */
     record ChunkSnapshot(
             long epoch,
             long baseIndex,
@@ -91,7 +89,7 @@ final class LiveChunk {
         }
     }
 
-    /** Takes a constant time. The next change of this chunk copies it. */
+    /** Takes a copy-on-write snapshot in constant time. */
     ChunkSnapshot snapshot() {
         isShared = true;
         return new ChunkSnapshot(
@@ -108,14 +106,14 @@ final class LiveChunk {
                 headerSizes);
     }
 
-    /** Called before each change of an array that {@link ChunkSnapshot} has. */
+    /** Must be called before each write to an array that a {@link ChunkSnapshot} may share. */
     private void copyIfShared() {
         if (isShared) {
             resize(offsets.length);
         }
     }
 
-    /** Whether some position may be in the range from..until (exclusive). */
+    /** Whether any journal position may be in the range from (inclusive) to until (exclusive). */
     boolean mayHavePositionIn(long from, long until) {
         return lowestPosition < until && highestPosition >= from;
     }
@@ -127,7 +125,7 @@ final class LiveChunk {
         }
     }
 
-    /** Finds the range of the positions again after they have changed. */
+    /** Recomputes the bounds on the journal positions after they have changed. */
     void recomputePositionBounds() {
         lowestPosition = Long.MAX_VALUE;
         highestPosition = Long.MIN_VALUE;
@@ -147,7 +145,7 @@ final class LiveChunk {
         flags = new byte[slots];
     }
 
-    /** Prepares an empty chunk for other messages. */
+    /** Resets an empty chunk for reuse. */
     void reuse(long newEpoch, long newBase) {
         epoch = newEpoch;
         baseIndex = newBase;
@@ -167,12 +165,12 @@ final class LiveChunk {
         return baseIndex + offsets[slot];
     }
 
-    /** The index of the first slot in use, even if its message was removed. The chunk must not be empty. */
+    /** Returns the message index in the first slot, even if it was removed. The chunk must not be empty. */
     long firstIndex() {
         return baseIndex + offsets[0];
     }
 
-    /** The index of the last slot in use, even if its message was removed. The chunk must not be empty. */
+    /** Returns the message index in the last used slot, even if it was removed. The chunk must not be empty. */
     long lastIndex() {
         return baseIndex + offsets[count - 1];
     }
@@ -224,7 +222,7 @@ final class LiveChunk {
         return headerSizes == null ? 0 : headerSizes[slot];
     }
 
-    /** The {@link Message#memoryBytes} of the message, or an estimate while it is on disk. */
+    /** Returns the {@link Message#memoryBytes} of the message, or an estimate if it is only on disk. */
     int memoryBytes(int slot) {
         Message message = message(slot);
         return message == null
@@ -240,12 +238,12 @@ final class LiveChunk {
         return deadlines == null ? LiveMessage.NEVER : deadlines[slot];
     }
 
-    /** A time before which no ready message has its deadline. */
+    /** Returns a lower bound on the deadlines of the ready messages. */
     long earliestDeadline() {
         return earliestDeadline;
     }
 
-    /** Finds the earliest deadline of the ready messages again. */
+    /** Recomputes the earliest deadline of the ready messages. */
     void recomputeEarliestDeadline() {
         earliestDeadline = LiveMessage.NEVER;
         for (int slot = first; slot < count; slot++) {
@@ -276,7 +274,7 @@ final class LiveChunk {
         residentCount += wasResident ? 0 : 1;
     }
 
-    /** Frees the message's content from memory. The array of contents is freed with the last of them. */
+    /** Evicts the message's content from memory, and frees the content array once it is empty. */
     void detach(int slot) {
         setMessage(slot, null);
         if (residentCount == 0) {
@@ -285,14 +283,14 @@ final class LiveChunk {
     }
 
     /**
-     * The slot with this index, even if its message was removed. Without one: {@code -1 - slot}, where slot is the
-     * place to insert it.
+     * Returns the slot for the message index, even if the message was removed, or {@code -1 - insertionPoint} if there
+     * is none.
      */
     int find(long index) {
         if (count == 0) {
             return -1;
         }
-        // Most ids of a chunk are consecutive. So first try the slot that the id has if none is missing before it.
+        // Ids are usually consecutive, so first try the slot that the id would have if there were no gaps.
         long guess = index - firstIndex();
         if (guess >= 0 && guess < count && indexAt((int) guess) == index) {
             return (int) guess;
@@ -314,7 +312,7 @@ final class LiveChunk {
         return -1 - low;
     }
 
-    /** Inserts the message in a new slot. There must be room. The caller updates the counts of the chunk. */
+    /** Inserts the message into a new slot. The chunk must not be full. The caller updates the chunk's counts. */
     void insert(int slot, LiveMessage entry) {
         copyIfShared();
         if (count == offsets.length) {
@@ -330,7 +328,7 @@ final class LiveChunk {
         fill(slot, entry);
     }
 
-    /** Puts the message into a removed slot. */
+    /** Stores the message in a tombstone slot. */
     void fill(int slot, LiveMessage entry) {
         copyIfShared();
         positions[slot] = entry.position();
@@ -385,7 +383,7 @@ final class LiveChunk {
         }
     }
 
-    /** Deletes the removed slots, and frees memory. */
+    /** Discards the tombstones and shrinks the arrays. */
     void compact() {
         copyIfShared();
         int liveSlots = 0;
@@ -402,7 +400,7 @@ final class LiveChunk {
         resize(Math.max(MIN_SLOTS, liveSlots));
     }
 
-    /** Moves the slots from here to the end into a new chunk. Both chunks are counted again. */
+    /** Moves the slots starting at {@code from} into a new chunk, and recomputes the counts of both chunks. */
     LiveChunk split(int from) {
         LiveChunk right = new LiveChunk(epoch, indexAt(from), offsets.length);
         right.count = count - from;
@@ -495,7 +493,7 @@ final class LiveChunk {
         }
     }
 
-    /** Gives the chunk new arrays. */
+    /** Copies the arrays to new ones of the given length, which also ends any sharing. */
     private void resize(int slots) {
         isShared = false;
         offsets = Arrays.copyOf(offsets, slots);

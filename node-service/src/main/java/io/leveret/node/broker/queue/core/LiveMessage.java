@@ -5,16 +5,16 @@ import io.leveret.node.broker.message.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message of a queue, taken out of {@link LiveMessages} or about to be put in: all that is needed to put it back.
+ * A copy of one entry of {@link LiveMessages}, with everything needed to insert or restore it.
  *
- * @param position where the journal holds it (above 0), or {@link #NO_POSITION}
+ * @param position the position in the journal (above 0), or {@link #NO_POSITION}
  * @param bodyBytes length of the body
- * @param headerBytes length of the properties; 0 if it is below {@link #LONG_HEADER_BYTES}, so that the usual message
- *     needs no memory for it
+ * @param headerBytes length of the properties, or 0 if below {@link #LONG_HEADER_BYTES}, so that typical messages need
+ *     no memory for this field
  * @param flags {@link #PERSISTENT} | {@link #REDELIVERED} | {@link #HAS_ORIGIN}; other bits belong to the leader
  * @param priority 0..255
  * @param expiresAtMillis wall-clock deadline, or {@link #NEVER}
- * @param message null while only the journal has it
+ * @param message the content, or null if it is only in the journal
  */
 public record LiveMessage(
         MessageId id,
@@ -27,29 +27,29 @@ public record LiveMessage(
         @Nullable Message message) {
 
     static final int LONG_HEADER_BYTES = 1024;
-    /** The memory of a typical message besides its body and long properties. */
+    /** Estimated memory use of a typical message, excluding its body and long properties. */
     static final int ESTIMATED_OVERHEAD_BYTES = 256;
-    /** The message is not in the journal yet, so its body must stay in memory. */
+    /** Position of a message that is not in the journal yet, and whose body must therefore stay in memory. */
     public static final long NO_POSITION = 0;
-    /** The message has no deadline. */
+    /** Deadline of a message that does not expire. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The message was published with delivery-mode 2. */
+    /** Set if the message was published with delivery-mode 2. */
     public static final int PERSISTENT = 1;
-    /** The next delivery is marked as redelivered. */
+    /** Set if the next delivery must be marked as redelivered. */
     public static final int REDELIVERED = 1 << 1;
-    /** The publish had an origin. */
+    /** Set if the publish had a publish id. */
     public static final int HAS_ORIGIN = 1 << 2;
-    /** The message is unacked. Only the leader uses this flag, and it ends with the leadership. */
+    /** Set while the message is unacked. Used only by the leader, and cleared when the leadership ends. */
     static final int UNACKED = 1 << 3;
-    /** The body was read from disk for a delivery. It is freed again after the delivery. */
+    /** Set if the body was read from disk for a delivery, after which it is freed again. */
     static final int READ_BACK = 1 << 4;
-    /** The slot's message was removed. */
+    /** Marks the slot of a removed message as a tombstone. */
     static final int REMOVED = 1 << 5;
-    /** The flags that a message keeps when it leaves {@link LiveMessages}. */
+    /** The flags that are preserved when a message is copied out of {@link LiveMessages}. */
     static final int PRESERVED_FLAGS = PERSISTENT | REDELIVERED | HAS_ORIGIN;
 
-    /** A message whose properties are in memory, or are short. */
+    /** Creates an entry for a message whose properties are in memory or short. */
     public LiveMessage(
             MessageId id,
             long position,
@@ -66,7 +66,7 @@ public record LiveMessage(
         return bytes < LONG_HEADER_BYTES ? 0 : bytes;
     }
 
-    /** The message of a Published event. */
+    /** Creates the entry for a Published event. */
     public static LiveMessage of(MessageId id, QueueEvent.Published event) {
         Message message = event.message();
         int flags = (message.isPersistent() ? PERSISTENT : 0)
@@ -76,7 +76,7 @@ public record LiveMessage(
                 id, NO_POSITION, message.body().length, flags, event.priority(), event.expiresAtMillis(), message);
     }
 
-    /** The size of the message, for bounds on what is read, sent or kept. */
+    /** Returns the message size that counts against limits on reading, sending and retention. */
     public int bytes() {
         return headerBytes + bodyBytes;
     }
@@ -93,17 +93,17 @@ public record LiveMessage(
         return (flags & HAS_ORIGIN) != 0;
     }
 
-    /** The same message at another position in the journal. */
+    /** Returns a copy with the given journal position. */
     public LiveMessage withPosition(long newPosition) {
         return new LiveMessage(id, newPosition, bodyBytes, headerBytes, flags, priority, expiresAtMillis, message);
     }
 
-    /** The same message at this position in the journal, without its content in memory. */
+    /** Returns a copy with the given journal position and no content in memory. */
     public LiveMessage detachedAt(long newPosition) {
         return new LiveMessage(id, newPosition, bodyBytes, headerBytes, flags, priority, expiresAtMillis, null);
     }
 
-    /** The same message, marked as redelivered. */
+    /** Returns a copy that is marked as redelivered. */
     public LiveMessage asRedelivered() {
         return new LiveMessage(
                 id, position, bodyBytes, headerBytes, flags | REDELIVERED, priority, expiresAtMillis, message);

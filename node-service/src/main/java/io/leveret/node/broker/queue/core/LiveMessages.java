@@ -12,15 +12,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of a queue in the order of their ids. They are stored in {@link LiveChunk}s, without an object for each
- * message. Appending at the end and removing near the front cost O(1) amortised, and finding an id costs O(log n).
- * Inserting an older id, which undo, backfill and merge do, costs O(size of a chunk).
+ * The messages of a queue in id order. They are stored in {@link LiveChunk}s, without an object for each message.
+ * Appending at the end and removing near the front cost O(1) amortised, and finding an id costs O(log n). Inserting an
+ * older id, as undo, backfill and merge do, costs O(size of a chunk).
  *
  * <p>The content of a message need not be in memory. If the message has a {@link LiveMessage#position} on disk, its
  * content can be freed by {@link #detach} and put back by {@link #attach}.
  *
- * <p>The leader also marks here which messages are out for delivery. {@link #findReady} skips chunks without a ready
- * message, so no other structure is needed. Owned by the queue's executor.
+ * <p>The leader also tracks in this structure which messages are unacked. {@link #findReady} skips chunks without a
+ * ready message, so no other structure is needed. Owned by the queue's executor.
  */
 public final class LiveMessages {
     static final int NOT_UNACKED = -1;
@@ -40,9 +40,9 @@ public final class LiveMessages {
     private long readBackBytes;
 
     /**
-     * Adds a message at its place, as ready.
+     * Inserts a message in id order, as ready.
      *
-     * @return false if a message with this id is there already; then nothing changes
+     * @return false if a message with this id is already present, in which case nothing changes
      */
     public boolean add(LiveMessage entry) {
         LiveChunk chunk = chunks.insert(entry);
@@ -69,7 +69,7 @@ public final class LiveMessages {
     /**
      * Removes a message.
      *
-     * @return what {@link #add} needs to put it back; null if there is no such message
+     * @return the entry, which {@link #add} can restore, or null if there is no such message
      */
     public @Nullable LiveMessage remove(MessageId id) {
         LiveMessage[] removed = new LiveMessage[1];
@@ -77,7 +77,7 @@ public final class LiveMessages {
         return removed[0];
     }
 
-    /** Removes all messages with these ids, and gives each to the consumer in order. */
+    /** Removes the messages with the given ids, and passes each to the callback in order. */
     public void removeAll(IdRangeSet ids, Consumer<LiveMessage> onRemoved) {
         for (int range = 0; range < ids.rangeCount(); range++) {
             removeRange(ids.epoch(range), ids.firstIndex(range), ids.lastIndex(range), onRemoved);
@@ -132,7 +132,7 @@ public final class LiveMessages {
         return chunks.locate(id.epoch(), id.index()) != ChunkList.NOT_FOUND;
     }
 
-    /** Whether the message is here and not out for delivery. */
+    /** Whether the message is present and has not been delivered. */
     public boolean isReady(MessageId id) {
         long location = chunks.locate(id.epoch(), id.index());
         return location != ChunkList.NOT_FOUND && chunks.chunk(location).isReady(ChunkList.slot(location));
@@ -147,21 +147,19 @@ public final class LiveMessages {
         return next(MessageId.ZERO);
     }
 
-    /**
-     * The first message with a higher id. Use it to visit a few messages at a time, while others are added and removed.
-     */
+    /** Returns the first message after the given id, or null. Allows iteration while the queue is modified. */
     public @Nullable LiveMessage next(MessageId after) {
         MessageCursor cursor = new MessageCursor();
         cursor.moveTo(after.epoch(), after.index() + 1);
         return find(cursor) ? chunks.get(cursor.chunk).entry(cursor.slot) : null;
     }
 
-    /** So many messages with the highest ids, the highest first. */
+    /** Returns up to {@code maxCount} messages with the highest ids, in descending order. */
     public List<LiveMessage> newest(int maxCount) {
         return chunks.newest(maxCount);
     }
 
-    /** Visits all messages in order. They must not change meanwhile. */
+    /** Visits all messages in order. The queue must not be modified during the call. */
     public void forEach(Consumer<LiveMessage> visitor) {
         MessageCursor cursor = new MessageCursor();
         while (find(cursor)) {
@@ -170,7 +168,7 @@ public final class LiveMessages {
         }
     }
 
-    /** The ids of the messages between these two, both included. */
+    /** Returns the ids of the messages in from..to (inclusive). */
     public IdRangeSet ids(MessageId from, MessageId to) {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
@@ -183,7 +181,7 @@ public final class LiveMessages {
         return builder.build();
     }
 
-    /** The ids of this set that have a message here. */
+    /** Returns the subset of the given ids that are in the queue. */
     IdRangeSet filterPresent(IdRangeSet ids) {
         IdRangeSetBuilder present = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
@@ -197,13 +195,12 @@ public final class LiveMessages {
         return present.build();
     }
 
-    /** The ids of all messages. */
     public IdRangeSet ids() {
         return ids(MessageId.ZERO, new MessageId(Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
     /**
-     * Stores where the record of the message is on disk.
+     * Sets the journal position of a message.
      *
      * @return false if there is no such message
      */
@@ -211,7 +208,7 @@ public final class LiveMessages {
         return setPosition(id.epoch(), id.index(), position);
     }
 
-    /** The same as {@link #setPosition(MessageId, long)}, without an object for the id. */
+    /** Like {@link #setPosition(MessageId, long)}, but avoids allocating an id. */
     public boolean setPosition(long epoch, long index, long position) {
         long location = chunks.locate(epoch, index);
         if (location == ChunkList.NOT_FOUND) {
@@ -221,18 +218,18 @@ public final class LiveMessages {
         return true;
     }
 
-    /** Takes a step for every 512 messages. Later changes copy the chunks that they concern. */
+    /** Takes a copy-on-write snapshot, at the cost of one step per 512 messages. */
     public LiveSnapshot snapshot() {
         return new LiveSnapshot(chunks);
     }
 
     /**
-     * Stores the new positions of records that the journal has copied. Visits only chunks with such positions, so the
-     * time depends on their number.
+     * Updates the positions of records that the journal has copied. Scans only the chunks that may contain those
+     * positions.
      *
      * @param oldPositions the old positions, ascending
      * @param newPositions the new position for each old one
-     * @param onOrphaned gets the new positions of records whose messages are no longer here
+     * @param onOrphaned receives the new positions of records whose messages have left the queue
      */
     public void relocate(long[] oldPositions, long[] newPositions, LongConsumer onOrphaned) {
         if (oldPositions.length == 0) {
@@ -250,7 +247,7 @@ public final class LiveMessages {
                 if (position >= oldPositions[0]
                         && position <= oldPositions[oldPositions.length - 1]
                         && chunk.isLive(slot)) {
-                    // Messages are mostly in the order of their records.
+                    // Messages are usually in journal order, so try the next position first.
                     int matchIndex = next < oldPositions.length && oldPositions[next] == position
                             ? next
                             : Arrays.binarySearch(oldPositions, position);
@@ -291,7 +288,7 @@ public final class LiveMessages {
     }
 
     /**
-     * Frees the content of a message from memory.
+     * Evicts the content of a message from memory.
      *
      * @return false if there is no such message, or it is not on disk
      */
@@ -312,7 +309,7 @@ public final class LiveMessages {
         return true;
     }
 
-    /** Updates the counters for a body that leaves memory. */
+    /** Updates the counters when a body is evicted from memory. */
     private void recordEviction(LiveChunk chunk, int slot, Message message) {
         residentCount--;
         residentBytes -= message.memoryBytes();
@@ -323,7 +320,7 @@ public final class LiveMessages {
         }
     }
 
-    /** Marks all messages with these ids as delivered before. */
+    /** Marks the messages with the given ids as redelivered. */
     void markRedelivered(IdRangeSet ids) {
         MessageCursor cursor = new MessageCursor();
         for (int range = 0; range < ids.rangeCount(); range++) {
@@ -339,7 +336,7 @@ public final class LiveMessages {
         return count;
     }
 
-    /** The bytes of all bodies, in memory or on disk. */
+    /** Returns the total size of all bodies, in memory or on disk. */
     public long bytes() {
         return bytes;
     }
@@ -348,42 +345,41 @@ public final class LiveMessages {
         return persistentCount;
     }
 
-    /** The timestamp property of the oldest message. Null if it has none, or if its properties are not in memory. */
+    /** Returns the timestamp property of the oldest message, or null if it has none or is not in memory. */
     public @Nullable Long headTimestamp() {
         LiveMessage first = first();
         Message message = first == null ? null : first.message();
         return message == null ? null : MessageProperties.of(message).timestamp();
     }
 
-    /** The bytes of the bodies of persistent messages. */
+    /** Returns the total body size of the persistent messages. */
     public long persistentBytes() {
         return persistentBytes;
     }
 
-    /** The number of messages whose content is in memory. */
+    /** Returns the number of messages whose content is in memory. */
     public long residentCount() {
         return residentCount;
     }
 
-    /** The bytes that the contents in memory take. */
+    /** Returns the memory used by message contents, in bytes. */
     public long residentBytes() {
         return residentBytes;
     }
 
-    /** The number of messages that are not out for delivery. */
     public long readyCount() {
         return readyCount;
     }
 
-    /** The bytes of the bodies that are not out for delivery. */
+    /** Returns the total body size of the ready messages. */
     public long readyBytes() {
         return readyBytes;
     }
 
-    // For the leader: cursors, and which messages are out for delivery.
+    // Used by the leader: cursors, and tracking of unacked messages.
 
     /**
-     * Moves the cursor to the next message, beginning with its own position.
+     * Advances the cursor to the first message at or after its position.
      *
      * @return false if there is none
      */
@@ -392,7 +388,7 @@ public final class LiveMessages {
     }
 
     /**
-     * Moves the cursor to the next ready message, beginning with its own position.
+     * Advances the cursor to the first ready message at or after its position.
      *
      * @return false if there is none
      */
@@ -400,13 +396,13 @@ public final class LiveMessages {
         return chunks.find(cursor, true);
     }
 
-    /** Moves a cursor past its message. */
+    /** Advances the cursor past the current message. */
     void skip(MessageCursor cursor) {
         cursor.slot++;
         cursor.index++;
     }
 
-    /** Moves a cursor past the chunk of its message. */
+    /** Advances the cursor past the current chunk. */
     void skipChunk(MessageCursor cursor) {
         LiveChunk chunk = chunks.get(cursor.chunk);
         cursor.slot = chunk.count;
@@ -417,7 +413,7 @@ public final class LiveMessages {
         return chunks.get(cursor.chunk);
     }
 
-    /** Marks the message at the cursor as unacked: it is delivered. */
+    /** Marks the message at the cursor as unacked. */
     void markUnacked(MessageCursor cursor) {
         LiveChunk chunk = chunks.get(cursor.chunk);
         if (!chunk.isReady(cursor.slot)) {
@@ -430,12 +426,12 @@ public final class LiveMessages {
         readyByPriority.remove(chunk.priority(cursor.slot));
     }
 
-    /** The highest priority of a ready message; 0 if there is none. */
+    /** Returns the highest priority of any ready message, or 0 if there is none. */
     int topPriority() {
         return readyByPriority.highestPriority();
     }
 
-    /** The priority of a message; 0 if it is not here. */
+    /** Returns the priority of a message, or 0 if it is not in the queue. */
     int priority(MessageId id) {
         long location = chunks.locate(id.epoch(), id.index());
         return location == ChunkList.NOT_FOUND ? 0 : chunks.chunk(location).priority(ChunkList.slot(location));
@@ -444,7 +440,7 @@ public final class LiveMessages {
     /**
      * Makes a message ready again.
      *
-     * @return its priority, or {@link #NOT_UNACKED} if it is not here or was ready
+     * @return its priority, or {@link #NOT_UNACKED} if it is absent or already ready
      */
     int markReady(long epoch, long index, boolean isRedelivered) {
         long location = chunks.locate(epoch, index);
@@ -471,7 +467,7 @@ public final class LiveMessages {
         return detach(chunks.get(cursor.chunk), cursor.slot);
     }
 
-    /** Puts the content of a message into memory for its delivery. It is freed again after the delivery. */
+    /** Attaches content that was read from disk for a delivery. It is freed again after the delivery. */
     boolean attachForDelivery(MessageId id, Message message) {
         long location = chunks.locate(id.epoch(), id.index());
         if (location == ChunkList.NOT_FOUND || chunks.chunk(location).message(ChunkList.slot(location)) != null) {
@@ -494,12 +490,12 @@ public final class LiveMessages {
         return readBackCount;
     }
 
-    /** The part of {@link #residentBytes} that was read for deliveries. */
+    /** Returns the part of {@link #residentBytes} that was read from disk for deliveries. */
     long readBackBytes() {
         return readBackBytes;
     }
 
-    /** Makes all messages ready at the start of a leadership. */
+    /** Makes all messages ready again. Called when a leadership starts or ends. */
     void markAllReady() {
         readBackCount = 0;
         readBackBytes = 0;

@@ -2,7 +2,9 @@ package io.leveret.node.broker.queue.core;
 
 import java.util.function.Consumer;
 
-/** The messages of a queue at one moment, without what is in memory. Any thread may read it while the queue changes. */
+/**
+ * An immutable snapshot of a queue's messages, without their contents. Any thread may read it while the queue changes.
+ */
 public final class LiveSnapshot {
     private final LiveChunk.ChunkSnapshot[] chunks;
 
@@ -13,7 +15,7 @@ public final class LiveSnapshot {
         }
     }
 
-    /** Gives all messages in id order. */
+    /** Visits all messages in id order. */
     public void forEach(Consumer<LiveMessage> visitor) {
         for (LiveChunk.ChunkSnapshot snapshot : chunks) {
             snapshot.forEach(visitor);
@@ -21,8 +23,8 @@ public final class LiveSnapshot {
     }
 
     /**
-     * The positions of messages from {@code from} to before {@code until}. The journal must keep these records when it
-     * releases a file.
+     * Returns the journal positions of messages from {@code from} (inclusive) to {@code until} (exclusive). The journal
+     * must keep these records when it reclaims a file.
      */
     public long[] positionsIn(long from, long until) {
         LongList positions = new LongList();

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory budget for the message bodies of all replicas of a node. While at most half of it is in use, no replica is
- * limited. Above that, the large ones share one half equally. If the small ones still exceed the budget, all replicas share
- * that half, until a quarter of the budget is free again. Thread-safe.
+ * limited. Above that, the large replicas share half of the budget equally. If the small replicas still push usage over
+ * the budget, all replicas share that half, until a quarter of the budget is free again. Thread-safe.
  */
 public final class MemoryBudget {
     /** Smaller queues are limited only when the budget is exceeded, because they could free little. */
@@ -22,17 +22,17 @@ public final class MemoryBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** The bytes that all queues hold now. */
+    /** Returns the bytes currently held by all queues. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** Whether small and idle replicas must free bodies, too. */
+    /** Whether the budget is exceeded, so that small and idle replicas must also evict bodies. */
     public boolean isExceeded() {
         return isExceeded;
     }
 
-    /** The bytes that one queue may hold now. */
+    /** Returns the current limit for one queue, in bytes. */
     public long maxQueueBytes() {
         if (bytes.get() <= maxBytes / 2) {
             return Long.MAX_VALUE;
@@ -42,12 +42,12 @@ public final class MemoryBudget {
         return Math.max(MIN_QUEUE_BYTES, maxBytes / 2 / Math.max(1, largeReplicas.get()));
     }
 
-    /** Records that replicas were opened, or (if negative) closed. */
+    /** Adjusts the number of open replicas. The count is negative when replicas close. */
     void addReplicas(int count) {
         replicas.addAndGet(count);
     }
 
-    /** Reports that the bytes of one queue have changed. */
+    /** Records a change in the memory use of one queue. */
     void updateUsage(long oldBytes, long newBytes) {
         long total = bytes.addAndGet(newBytes - oldBytes);
         int largeReplicaDelta = (newBytes > MIN_QUEUE_BYTES ? 1 : 0) - (oldBytes > MIN_QUEUE_BYTES ? 1 : 0);

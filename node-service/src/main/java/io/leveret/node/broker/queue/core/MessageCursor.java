@@ -3,24 +3,24 @@ package io.leveret.node.broker.queue.core;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * A position in a queue that stays valid while messages are added and removed. It is an id, together with the chunk and
- * slot of that id. These are looked up again when chunks have moved.
+ * A position in a queue that stays valid while messages are added and removed. It consists of an id and that id's
+ * cached chunk and slot, which are looked up again after chunks have moved.
  */
 final class MessageCursor {
-    /** The cursor visits messages of all priorities. */
+    /** Priority value that matches all messages. */
     static final int ANY_PRIORITY = -1;
 
-    /** The priority whose first message {@link LiveMessages#findReady} finds. */
+    /** The priority that {@link LiveMessages#findReady} searches for. */
     int priority = ANY_PRIORITY;
 
     long epoch;
     long index;
     int chunk;
     int slot;
-    /** The {@link ChunkList} structure for which chunk and slot are valid. */
+    /** The modification count of the {@link ChunkList} for which the cached chunk and slot are valid. */
     int expectedModCount = -1;
 
-    /** Moves to an id, which need not have a message. */
+    /** Moves to an id, which need not be in the queue. */
     void moveTo(long newEpoch, long newIndex) {
         epoch = newEpoch;
         index = newIndex;

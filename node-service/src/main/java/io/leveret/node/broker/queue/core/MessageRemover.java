@@ -13,15 +13,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes messages that were not acked: expired ones, rejected ones, and those over the length limit. With a
- * dead-letter exchange they go there first. Only the first message of a queue expires, so that one timer is enough.
- * Only the leader decides; mirrors get the Settled event.
+ * Removes messages that expire, are rejected or exceed the length limit, dead-lettering them first if the queue has a
+ * dead-letter exchange. Except in delay queues, only the head message expires, so one timer is enough. Runs only on the
+ * leader; mirrors receive the Settled event.
  *
- * <p>A message with a TTL of 0 may still be delivered in the turn after its publish: a message that came since the last
- * turn does not expire before deliveries were tried.
+ * <p>A message published since the previous turn does not expire before delivery has been attempted, so a message with
+ * a TTL of 0 can still be delivered.
  */
 final class MessageRemover {
-    /** The most messages that one turn may expire or drop, so that other queues are served, too. */
+    /** Maximum number of messages that one turn may expire or drop, so that other queues are not starved. */
     private static final int MAX_REMOVALS_PER_TURN = 1024;
 
     private final SerialExecutor executor;
@@ -30,7 +30,7 @@ final class MessageRemover {
     private final SettleBatch settleBatch;
     private final DeadLetterForwarder deadLetters;
     private final Runnable scheduleTurn;
-    /** The last message at the end of the previous turn. */
+    /** The newest message at the end of the previous turn. */
     private final MessageCursor previousTurnEnd = new MessageCursor();
 
     private QueueSettings settings;
@@ -58,10 +58,10 @@ final class MessageRemover {
         settings = newSettings;
     }
 
-    /** The time when a message expires that is published now. The shorter TTL of message and queue counts. */
+    /** Returns the expiry time of a message published now, using the lower of the message and queue TTLs. */
     long computeDeadline(Message message) {
         if (settings.isDelayQueue()) {
-            // Its own TTL begins when it has reached its queue.
+            // The message's own TTL only starts when it reaches its destination queue.
             return deadlineAfter(
                     DelayHeader.millis(MessageProperties.of(message).headers()));
         }
@@ -84,8 +84,8 @@ final class MessageRemover {
     }
 
     /**
-     * The TTL in this text, or no limit if it is invalid. The channel refuses an invalid expiration, so it can only
-     * arrive in another way.
+     * Parses a TTL, treating an invalid one as unlimited. Channels reject invalid expirations, so those can only come
+     * from other sources.
      */
     private static long parseTtl(String text) {
         try {
@@ -105,7 +105,7 @@ final class MessageRemover {
                 Math.min(settings.maxPriority(), MessageProperties.of(message).priority()));
     }
 
-    /** Checks the flags first, because most messages lack these properties, and reading the properties costs more. */
+    /** Checks only the property flags, because most messages lack these properties and parsing costs more. */
     private static boolean hasProperty(Message message, Property property) {
         byte[] header = message.header();
         int flags = header.length < 2 ? 0 : ((header[0] & 0xff) << 8) | (header[1] & 0xff);
@@ -123,10 +123,10 @@ final class MessageRemover {
     }
 
     /**
-     * Removes expired messages from the head, or from everywhere if each has a time of its own.
+     * Removes expired messages from the head or, in a delay queue, from any position.
      *
-     * @param isBeforeDelivery whether only messages of the previous turn may expire
-     * @return whether there may be more than one turn removes
+     * @param isBeforeDelivery whether to spare messages published since the previous turn
+     * @return whether the limit per turn was reached, so that more messages may have expired
      */
     boolean expire(boolean isBeforeDelivery) {
         if (settings.isDelayQueue()) {
@@ -151,14 +151,14 @@ final class MessageRemover {
         return due.size();
     }
 
-    /** Whether the first message has expired and waits for its dead-letter target. It must not be delivered. */
+    /** Whether the head message has expired but is waiting to be dead-lettered. It must not be delivered. */
     boolean isHeadExpired() {
         return readySet.deadline() != LiveMessage.NEVER
                 && readySet.deadline() <= clock.currentTimeMillis()
                 && !previousTurnEnd.isBefore(readySet.first());
     }
 
-    /** Whether the first message expires or is dropped unless this turn delivers it. */
+    /** Whether the head message will expire or be dropped unless this turn delivers it. */
     boolean isHeadAboutToBeRemoved() {
         return readySet.deadline() <= clock.currentTimeMillis()
                 || (mayDropHead() && !settings.allows(readySet.count(), readySet.bytes()));
@@ -173,7 +173,7 @@ final class MessageRemover {
     /**
      * Removes messages from the head until the queue is within its length limit.
      *
-     * @return whether there may be more than one turn removes
+     * @return whether the limit per turn was reached, so that the queue may still be too long
      */
     boolean dropHead() {
         int remaining = MAX_REMOVALS_PER_TURN;
@@ -195,7 +195,7 @@ final class MessageRemover {
         removeOrDeadLetter(epoch, index, reason);
     }
 
-    /** Ends a turn. The arguments are the id of the newest message. */
+    /** Sends dead letters and schedules the expiry timer. The arguments are the id of the newest message. */
     void endTurn(long lastEpoch, long lastIndex) {
         previousTurnEnd.moveTo(lastEpoch, lastIndex);
         deadLetters.sendWaiting();
@@ -207,7 +207,7 @@ final class MessageRemover {
 
     private long nextDeadline() {
         if (settings.isDelayQueue()) {
-            // Otherwise the next dead letter that arrives starts a turn.
+            // While the backlog is full, the next committed dead letter triggers a turn instead.
             return deadLetters.isFull()
                     ? LiveMessage.NEVER
                     : readySet.deadlineScanner().earliestDeadline();
@@ -230,7 +230,6 @@ final class MessageRemover {
                 Math.min(delay, Long.MAX_VALUE / 2_000_000) * 1_000_000);
     }
 
-    /** Stops the timer. */
     void cancelTimer() {
         if (timer != null) {
             timer.cancel();

@@ -4,12 +4,12 @@ import io.leveret.node.broker.queue.QueueUnavailableException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A basic.get that waits for its message.
+ * A basic.get that is waiting for its message.
  *
- * @param result completes on the subscriber's executor, after the delivery
+ * @param result completed on the subscriber's executor, after the delivery
  */
 record PendingGet(SubscriptionState subscription, CompletableFuture<Long> result) {
-    /** @param remaining messages left ready, or -1 when there was none */
+    /** @param remaining the number of ready messages remaining, or -1 if the queue was empty */
     void complete(long remaining) {
         subscription.runAfterDeliveries(() -> result.complete(remaining));
     }

@@ -1,10 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
-/** The number of messages of each priority. It takes no memory while all have priority 0, as in most queues. */
+/** Counts messages by priority. Allocates nothing while all have priority 0, as in most queues. */
 final class PriorityCounts {
     private static final int PRIORITIES = 256;
 
-    /** The counts of the priorities above 0. */
+    /** Message counts indexed by priority. Priority 0 is not counted. */
     private long[] counts = {};
 
     private int highestPriority;
@@ -26,7 +26,7 @@ final class PriorityCounts {
         }
     }
 
-    /** The highest priority with a message; 0 if there is none above 0. */
+    /** Returns the highest priority that has a message, or 0 if there is none. */
     int highestPriority() {
         return highestPriority;
     }

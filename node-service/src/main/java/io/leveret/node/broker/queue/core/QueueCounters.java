@@ -4,7 +4,7 @@ import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 
-/** The statistics of one leadership. Owned by the queue's executor. */
+/** Counters for one leadership of a queue. Owned by the queue's executor. */
 final class QueueCounters {
     long published;
     long delivered;
@@ -14,7 +14,6 @@ final class QueueCounters {
     long acked;
     long redelivered;
 
-    /** A delivery went out. */
     QueueStatistics toStatistics(
             QueueCounts counts,
             LiveMessages live,

@@ -1,10 +1,10 @@
 package io.leveret.node.broker.queue.core;
 
-/** Called by the leader when its queue may have to be deleted. Runs on the queue's executor. */
+/** Notified by the leader, on the queue's executor, when the queue may have to be deleted. */
 public interface QueueDeletionListener {
-    /** The last consumer has left. An auto-delete queue must be deleted. */
+    /** Called when the last consumer has left. An auto-delete queue must then be deleted. */
     void onLastConsumerLeft();
 
-    /** The queue was not used for its x-expires time. Repeated every second until it is used or deleted. */
+    /** Called when the queue has been unused for its x-expires time, and every second until it is used or deleted. */
     void onExpired();
 }

@@ -6,21 +6,22 @@ import io.leveret.node.broker.message.PublishId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to a queue. The leader appends events to the {@link QueueLog}; the same encoding ({@link
- * QueueEventCodec}) goes to the journal and to every mirror, and is replayed after a crash.
+ * A change to a queue. The leader appends events to the {@link QueueLog}. The same encoding ({@link QueueEventCodec})
+ * is written to the journal, sent to every mirror, and replayed after a crash.
  *
- * <p>A set of ids belongs to its event: nobody changes it after the event is made.
+ * <p>An event owns its set of ids, which must not be modified after the event is created.
  */
 public sealed interface QueueEvent {
 
     /**
-     * A message came in; the event's id is the message's id.
+     * Adds a message to the queue. The event's id becomes the message's id.
      *
-     * @param origin who published it, null when nobody will ask for its duplicate
-     * @param floor lowest unanswered number of the origin's channel, when the publish was sent
-     * @param isAgain the publish was sent before, perhaps to an earlier leader: it is delivered as redelivered
+     * @param origin identifies the publish, or null if it needs no deduplication
+     * @param floor the lowest unconfirmed sequence number of the publishing channel when the publish was sent
+     * @param isResent whether the publish was sent before, perhaps to an earlier leader; it is then marked as
+     *     redelivered
      * @param priority 0..255
-     * @param expiresAtMillis wall-clock deadline by the leader that accepted it, or {@link LiveMessage#NEVER}
+     * @param expiresAtMillis wall-clock deadline set by the leader that accepted it, or {@link LiveMessage#NEVER}
      */
     record Published(
             Message message,
@@ -31,36 +32,36 @@ public sealed interface QueueEvent {
             long expiresAtMillis)
             implements QueueEvent {
 
-        /** A message without deadline and priority. */
+        /** Creates the event for a message with no deadline or priority. */
         public Published(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
             this(message, publishId, floor, isResent, 0, LiveMessage.NEVER);
         }
     }
 
     /**
-     * Messages left the queue for good. A replica may lack some of them. Replication marks their ids as known there,
-     * and nothing else happens.
+     * Permanently removes messages from the queue. If a replica lacks some of them, replication only marks those ids as
+     * known.
      */
     record Settled(IdRangeSet ids, Reason why) implements QueueEvent {}
 
-    /** The ready messages were purged; what was out for delivery stays. */
+    /** Removes the messages that were ready at the time of a purge. Unacked messages remain. */
     record Purged(IdRangeSet ids) implements QueueEvent {}
 
-    /** Why messages were settled. The order is the encoding. */
+    /** The reason why messages were settled. Encoded by ordinal, so the order must not change. */
     enum Reason {
         ACKED,
-        /** Rejected by a consumer, with nowhere to go. */
+        /** Rejected by a consumer, in a queue without a dead-letter exchange. */
         REJECTED,
         EXPIRED,
-        /** Over max-length. */
+        /** Dropped because the queue exceeded its length limit. */
         OVERFLOW,
         /** Delivered more often than the delivery limit allows. */
         DELIVERY_LIMIT,
-        /** A dead-letter target has committed it. */
+        /** Committed by the dead-letter targets. */
         DEAD_LETTERED,
-        /** Another copy of the same publish is in the queue, or was. */
+        /** Another copy of the same publish is or was in the queue. */
         DUPLICATE,
-        /** Known to be settled by another replica. */
+        /** Already settled on another replica. */
         SETTLED_ELSEWHERE
     }
 }

@@ -13,9 +13,9 @@ import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.broker.queue.core.QueueEvent.Settled;
 
 /**
- * Encodes the events of a queue, for the journal and for the link alike. An event has a small head. In a Published
- * event the header and body of the message follow, so that journal and link can write these arrays without copying
- * them. The length of an event is stored outside it.
+ * Encodes the events of a queue, for both the journal and the link. Each event starts with a small prefix. In a
+ * Published event, the message's header and body follow it, so that those arrays can be written without copying. The
+ * length of an event is stored separately.
  *
  * <pre>
  * event     = version and type (1 byte: the version, now 1, in the upper half), then by type:
@@ -47,7 +47,7 @@ public final class QueueEventCodec {
 
     private QueueEventCodec() {}
 
-    /** Writes an event without the header and body of its message. */
+    /** Writes the prefix of an event, which is everything except its message's header and body. */
     public static void writePrefix(RecordWriter writer, QueueEvent event) {
         if (event instanceof Published published) {
             putPublished(writer, published);
@@ -91,7 +91,7 @@ public final class QueueEventCodec {
     }
 
     /**
-     * Decodes one event, which must take the rest of the reader. Its message has the origin of the event.
+     * Decodes one event, which must span the rest of the reader. A message receives the event's publish id.
      *
      * @throws CodecException if the bytes are not a valid event
      */

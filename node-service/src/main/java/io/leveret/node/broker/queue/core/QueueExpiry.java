@@ -9,15 +9,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells when a queue was unused for its whole x-expires time: no consumer, no get, no declaration. A new leader starts
- * the time again, because it does not know when the queue was last used.
+ * Detects when a queue has had no consumer, get or declaration for its whole x-expires time. A new leader restarts the
+ * countdown, because it has no record of when the queue was last used.
  *
- * <p>A use only reads the clock. There is one timer, which computes the time that is left when it fires.
+ * <p>Recording a use only reads the clock. A single timer computes the remaining time when it fires.
  */
 final class QueueExpiry {
-    /**
-     * An expiry is reported again after this time, because it may not have been confirmed.
-     */
+    /** Interval at which an expiry is reported again, in case it was not confirmed. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MAX_EXPIRES_NANOS = Long.MAX_VALUE / 4;
@@ -38,13 +36,13 @@ final class QueueExpiry {
         this.onExpired = onExpired;
     }
 
-    /** Starts the time again. This also works after {@link #stop}. */
+    /** Restarts the countdown, even after {@link #stop}. */
     void start() {
         isStopped = false;
         recordUse();
     }
 
-    /** Sets the time. A change starts it again. */
+    /** Sets the x-expires time. A change restarts the countdown. */
     void configure(long newMillis) {
         if (newMillis != expiresMillis) {
             expiresMillis = newMillis;
@@ -53,7 +51,7 @@ final class QueueExpiry {
         }
     }
 
-    /** The queue is used now, or was used until now. */
+    /** Records that the queue is in use, or was until now. */
     void recordUse() {
         if (expiresMillis != QueueSettings.UNLIMITED && !isStopped) {
             lastUsedNanos = clock.nanoTime();
@@ -85,7 +83,7 @@ final class QueueExpiry {
         }
     }
 
-    /** Takes the time since the last use that other nodes know of, and returns whether the queue has still expired. */
+    /** Returns whether the queue is still expired, given the idle time that other nodes have seen. */
     boolean confirm(long idleNanos) {
         if (expiresMillis == QueueSettings.UNLIMITED || isStopped || !isUnused.getAsBoolean()) {
             return false;
@@ -101,7 +99,7 @@ final class QueueExpiry {
         return false;
     }
 
-    /** Nothing expires until {@link #start}. */
+    /** Suspends expiry until {@link #start} is called. */
     void stop() {
         isStopped = true;
         cancelTimer();

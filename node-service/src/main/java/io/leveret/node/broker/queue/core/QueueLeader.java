@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a queue while this node leads it: accepts publishes, delivers messages and settles deliveries. It lives as long
- * as the leadership.
+ * Runs a queue while this node leads it: accepts publishes, delivers messages and settles deliveries. There is one
+ * instance per leadership.
  *
  * <pre>
  * publish ──► log (Published) ──► ready ──turn──► out ──ack, reject──► log (Settled, once a batch)
@@ -32,15 +32,15 @@ import org.jspecify.annotations.Nullable;
  *                                   └── requeue, giveBack, close
  * </pre>
  *
- * <p>The leader handles publishes and settlements as they arrive. It delivers in turns, each at the end of the batch
- * that made deliveries possible. A turn has at most {@link #MAX_DELIVERIES_PER_TURN} deliveries; the next one starts after
- * other work of the executor. Messages are delivered in the order of their ids. A message stops the turn
- * while it waits for {@link ReadAhead}.
+ * <p>The leader handles publishes and settlements as they arrive. It delivers in <em>turns</em>, each run at the end of
+ * the event loop batch that made deliveries possible. A turn makes at most {@link #MAX_DELIVERIES_PER_TURN} deliveries;
+ * the next turn yields to the executor's other tasks. Messages are delivered in id order, so a turn stops at a message
+ * that is waiting for {@link ReadAhead}.
  *
  * <p>All methods are called on the queue's executor.
  */
 public final class QueueLeader {
-    /** The most deliveries of a turn, which then takes about a millisecond. Other queues and sockets follow. */
+    /** Maximum deliveries per turn: about a millisecond of work, after which other queues and sockets are served. */
     static final int MAX_DELIVERIES_PER_TURN = 512;
 
     private static final String LEADER_CHANGED = "the queue's leader has changed";
@@ -71,16 +71,17 @@ public final class QueueLeader {
     private boolean isClosed;
     private MessageId lastPublished;
     private long lastUsedMillis;
-    /** The publish that is refused unless the current turn makes room for it. */
+    /** The pending publish, which is refused unless the current turn makes room for it. */
     private @Nullable Message incomingMessage;
 
     /**
-     * What a leader works with.
+     * The collaborators and initial state of a leader.
      *
-     * @param executor the queue's owner
-     * @param lastInheritedId all ids up to here were in the queue before this leadership
-     * @param deliveredIds which of them were delivered, so that the others are not redelivered; null: perhaps all
-     * @param deletionListener hears when the queue may be of no more use
+     * @param executor the executor that owns the queue
+     * @param lastInheritedId all ids up to this one were in the queue before this leadership
+     * @param deliveredIds the inherited ids that were delivered before and must be marked as redelivered; null if any
+     *     may have been
+     * @param deletionListener notified when the queue may have to be deleted
      */
     public record Dependencies(
             SerialExecutor executor,
@@ -122,14 +123,14 @@ public final class QueueLeader {
         lastUsedMillis = clock.currentTimeMillis();
     }
 
-    /** Begins the leadership. Inherited messages may expire or exceed a limit even if nobody publishes or consumes. */
+    /** Starts the leadership. Inherited messages may expire or exceed a limit even without publishers or consumers. */
     public void start() {
         executor.assertInExecutor();
         expiry.start();
         scheduleTurn();
     }
 
-    /** Policy or arguments changed. */
+    /** Applies new settings after the queue's policy or arguments have changed. */
     public void configure(QueueSettings newSettings) {
         executor.assertInExecutor();
         settings = newSettings;
@@ -140,9 +141,10 @@ public final class QueueLeader {
     }
 
     /**
-     * A new publish, after dedupe. Appended to the log before this returns; delivered at the end of the batch.
+     * Accepts a deduplicated publish. It is appended to the log before this returns, and delivered at the end of the
+     * batch.
      *
-     * @return its id, or null when the queue is full and refuses it
+     * @return the message's id, or null if the queue is full and refuses it
      */
     public @Nullable MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         executor.assertInExecutor();
@@ -156,16 +158,16 @@ public final class QueueLeader {
     }
 
     /**
-     * Returns true if publishes should wait, because the dead letters of refused ones arrive faster than their targets commit them.
-     * An unavailable target delays them for a few seconds at most.
+     * Returns true if publishes should wait, because the dead letters of refused ones arrive faster than their targets
+     * commit them. An unavailable target delays them for a few seconds at most.
      *
-     * @param onEnd runs when that wait is over; it replaces the task of an earlier call
+     * @param onEnd runs when the throttling ends; replaces the callback of an earlier call
      */
     public boolean throttlePublishes(Runnable onEnd) {
         return deadLetterForwarder.throttlePublishes(onEnd);
     }
 
-    /** Appends a message also to a full queue. It is marked as redelivered. */
+    /** Appends a saved message, even if the queue is full, and marks it as redelivered. */
     public void restore(SavedMessage saved, PublishId publishId) {
         executor.assertInExecutor();
         Long deadline = saved.expiresAtMillis();
@@ -202,26 +204,26 @@ public final class QueueLeader {
         return settings.allows(readySet.count() + 1, readySet.bytes() + message.body().length);
     }
 
-    /** Replication put an older message into the state (merge-back): it is ready. */
+    /** Called when a merge-back has added an older message to the state, so that it can be delivered. */
     public void onMerged(MessageId id) {
         executor.assertInExecutor();
         readySet.onMerged(id);
         scheduleTurn();
     }
 
-    /** Replication put a message of the active cluster into the state: it is ready. */
+    /** Called when replication has added a message from the active cluster to the state. */
     public void onCopied(MessageId id) {
-        // Only messages up to this id expire before their delivery.
+        // Only messages up to this id can expire before delivery is attempted.
         lastPublished = id.compareTo(lastPublished) > 0 ? id : lastPublished;
         onMerged(id);
     }
 
-    /** Whether dead letters are on their way that would be dropped if their targets refused them. */
+    /** Whether any dead letters are in flight that would be dropped if their targets refused them. */
     public boolean hasDeadLettersAtRisk() {
         return !settings.isAtLeastOnce() && deadLetterForwarder.hasInFlight();
     }
 
-    /** Opens a subscription. @throws SubscriptionRefusedException when exclusive use forbids it */
+    /** Opens a subscription, or throws {@code SubscriptionRefusedException} if it conflicts with exclusive use. */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
@@ -232,9 +234,10 @@ public final class QueueLeader {
     }
 
     /**
-     * Takes one message for a passive subscription. The stage completes on its executor, after the delivery.
+     * Fetches one message for a passive subscription. The stage completes on the subscriber's executor, after the
+     * delivery.
      *
-     * @return messages left ready, or -1 when there was none
+     * @return the number of ready messages remaining, or -1 if the queue was empty
      */
     public CompletionStage<Long> get(LeaderSubscription subscription) {
         executor.assertInExecutor();
@@ -245,7 +248,7 @@ public final class QueueLeader {
         }
         expiry.recordUse();
         if (isTurnScheduled) {
-            runTurn(); // consumers that wait come first
+            runTurn(); // waiting consumers take precedence
         }
         pendingGets.add(new PendingGet((SubscriptionState) subscription, result));
         if (!isPaused) {
@@ -274,7 +277,7 @@ public final class QueueLeader {
         }
     }
 
-    /** The oldest get that can be answered. One that would add a message to a full link waits, and the others pass it. */
+    /** Returns the oldest get that can be served. A get that would add a message to a full link is skipped. */
     private @Nullable PendingGet nextGet() {
         for (PendingGet get : pendingGets) {
             SubscriptionState subscription = get.subscription();
@@ -291,7 +294,7 @@ public final class QueueLeader {
 
     private void scheduleTurn() {
         if (isInTurn) {
-            // A subscriber may settle during its delivery. Then another turn is planned, so that this one ends.
+            // A subscriber may settle during a delivery. Request another turn, so that this one can finish.
             isTurnRequested = true;
         } else if (!isTurnScheduled && !isClosed) {
             isTurnScheduled = true;
@@ -312,11 +315,11 @@ public final class QueueLeader {
             hasMoreWork |= deliver();
             long readyBeforeExpiry = readySet.count();
             hasMoreWork |= remover.expire(false);
-            // Deliveries stop at an expired message, and go on with those behind it.
+            // Delivery stops at an expired message, so continue with the messages behind it.
             hasMoreWork |= readySet.count() < readyBeforeExpiry && readySet.hasFirst();
             hasMoreWork |= remover.dropHead();
             remover.endTurn(lastPublished.epoch(), lastPublished.index());
-            // Subscribers may have asked for another turn during this one, so the flag is never cleared here.
+            // Subscribers may have requested another turn during this one, so never clear the flag here.
             if (hasMoreWork) {
                 isTurnRequested = true;
             }
@@ -335,7 +338,7 @@ public final class QueueLeader {
         }
     }
 
-    /** Delivers ready messages to consumers in turns. Returns whether more could be delivered than one turn may. */
+    /** Delivers ready messages to the consumers, round-robin. Returns whether the limit per turn was reached. */
     private boolean deliver() {
         if (!pendingGets.isEmpty()) {
             serveGets();
@@ -370,7 +373,7 @@ public final class QueueLeader {
         return true;
     }
 
-    /** The first ready message, or null while it waits for memory or for the disk. */
+    /** Returns the first ready message, or null while it is waiting for memory or a disk read. */
     private @Nullable Message acquireFirst() {
         Message resident = readySet.message();
         return resident != null && (!ReadAhead.needsReservation(resident) || mustDeliverHeadNow())
@@ -402,7 +405,7 @@ public final class QueueLeader {
         }
     }
 
-    /** Handles the calls of subscriptions. */
+    /** Handles callbacks from the subscriptions. */
     private final class SubscriptionCallbacks implements SubscriptionState.Owner {
         @Override
         public void onBatchStarted(SubscriptionState subscription) {
@@ -484,15 +487,18 @@ public final class QueueLeader {
 
     // Operations on the whole queue.
 
-    /** Everything up to the point is committed, on disk too if it has to be. @param logEnd the last event there is */
+    /**
+     * Called when all events up to {@code commitPoint} are committed, on disk if required. {@code logEnd} is the end of
+     * the log.
+     */
     public void onCommitted(MessageId commitPoint, MessageId logEnd) {
         executor.assertInExecutor();
         deadLetterForwarder.onCommitted(commitPoint, logEnd);
     }
 
     /**
-     * Acks of a transaction, by id, whichever leader delivered the messages. Ids that were settled before are ignored.
-     * When this returns, the log also has everything that subscriptions settled before.
+     * Acks the messages of a transaction by id, regardless of which leader delivered them. Ids that are already settled
+     * are ignored. On return, the log also contains all earlier settlements by subscriptions.
      */
     public void settle(IdRangeSet ids) {
         executor.assertInExecutor();
@@ -504,7 +510,7 @@ public final class QueueLeader {
         }
     }
 
-    /** The ids of all messages that are unacked, were delivered before, or may have been. */
+    /** Returns the ids of all messages that are unacked, or that were or may have been delivered before. */
     public IdRangeSet deliveredIds() {
         executor.assertInExecutor();
         settleBatch.flush();
@@ -521,7 +527,7 @@ public final class QueueLeader {
         return count;
     }
 
-    /** Counts for a declaration. Asking for them counts as use of the queue, so that it does not expire. */
+    /** Returns the counts for a declaration. The call counts as use of the queue, and postpones its expiry. */
     public QueueCounts counts() {
         executor.assertInExecutor();
         expiry.recordUse();
@@ -540,17 +546,16 @@ public final class QueueLeader {
     }
 
     private QueueCounts flushAndCount() {
-        // This removes the no-ack deliveries of the batch from the counts.
+        // Flush so that the counts exclude this batch's no-ack deliveries.
         settleBatch.flush();
         return new QueueCounts(readySet.count(), live.count() - readySet.count(), consumers.count());
     }
 
-    /** The number of ready messages. */
     public long readyCount() {
         return readySet.count();
     }
 
-    /** The bytes of the ready bodies. */
+    /** Returns the total body size of the ready messages. */
     public long readyBytes() {
         return readySet.bytes();
     }
@@ -581,7 +586,7 @@ public final class QueueLeader {
         scheduleTurn();
     }
 
-    /** The leadership ends. All deliveries are void. Origins move the subscribers to the next leader. */
+    /** Ends the leadership and invalidates all unacked deliveries. The origins resubscribe at the next leader. */
     public void close() {
         executor.assertInExecutor();
         isClosed = true;
@@ -595,7 +600,7 @@ public final class QueueLeader {
         live.markAllReady();
     }
 
-    /** Ends the leadership and all subscriptions, and tells the subscribers why. */
+    /** Ends the leadership, and cancels all subscriptions with the given reason. */
     public void cancelAndClose(Subscriber.CancelReason reason) {
         List<SubscriptionState> openSubscriptions = consumers.subscriptions().stream()
                 .filter(SubscriptionState::isOpen)

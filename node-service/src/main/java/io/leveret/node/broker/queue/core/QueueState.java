@@ -4,7 +4,7 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.function.Consumer;
 
 /**
- * The replicated content of a queue. Every replica that applied the same events has the same content. Pure.
+ * The replicated content of a queue. Every replica that applied the same events has the same content. Deterministic.
  *
  * <p>Owned by the queue's executor.
  */
@@ -16,9 +16,9 @@ public final class QueueState {
     }
 
     /**
-     * Applies an event. Settled and Purged ids that are not held are ignored.
+     * Applies an event. Ids in a Settled or Purged event that are not in the queue are ignored.
      *
-     * @param onRemoved gets each message that left, in id order
+     * @param onRemoved receives each removed message, in id order
      */
     public void apply(QueueEvent event, MessageId id, Consumer<LiveMessage> onRemoved) {
         if (event instanceof QueueEvent.Published) {

@@ -10,23 +10,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the bodies of the next deliveries, and reserves {@link DeliveryMemory} for them: before it reads them from disk,
- * and before a resident one that is not small is delivered. The memory is released when the subscriber has the message.
+ * Loads the bodies for upcoming deliveries. Reserves {@link DeliveryMemory} before reading them from disk, and before a
+ * large in-memory body is delivered. The memory is released when the subscriber has received the message.
  *
- * <p>There is one read at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES} bytes, or of one larger
- * message. The next read starts when half of the last one is delivered. Bodies that no consumer takes are evicted: after a
- * second, or sooner if another queue waits for the memory.
+ * <p>Only one read is in flight at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES}
+ * bytes, or of one larger message. The next read starts when half of the previous one is delivered. Undelivered bodies
+ * are evicted after a second, or sooner if another queue is waiting for the memory.
  *
  * <p>Owned by the queue's executor.
  */
 final class ReadAhead {
-    /** The most messages of one read. */
+    /** Maximum number of messages per read. */
     static final int MAX_READ_MESSAGES = 256;
 
     static final long MAX_READ_BYTES = 1 << 20;
-    /** The most messages in memory that are skipped at a time in search of others. */
+    /** Maximum number of in-memory messages to skip when searching for one that is only on disk. */
     private static final int MAX_SKIPPED_MESSAGES = 1024;
-    /** The delay after a read that found no message, which should not happen. */
+    /** Retry delay after a read that returned no messages, which should not happen. */
     private static final long RETRY_NANOS = 50_000_000;
 
     private static final long IDLE_CHECK_NANOS = 100_000_000;
@@ -38,21 +38,21 @@ final class ReadAhead {
     private final DeliveryMemory memory;
     private final Runnable scheduleTurn;
     private final MessageCursor readCursor = new MessageCursor();
-    /** The messages that were read. Some of them may have been delivered since. */
+    /** The ids of the messages read from disk. Some may have been delivered since. */
     private final List<MessageId> loadedIds = new ArrayList<>();
-    /** The memory of the bodies that were read, and of {@link #inFlightBytes}, oldest first. */
+    /** The reservations for the loaded bodies and for {@link #inFlightBytes}, oldest first. */
     private final ArrayDeque<Reservation> reservations = new ArrayDeque<>(0);
 
     private long reservedBytes;
-    /** Reserved bytes on their way to subscribers on other executors. */
+    /** Reserved bytes in flight to subscribers on other executors. */
     private long inFlightBytes;
-    /** The request for the memory of the next delivery, while it waits or has just been granted. */
+    /** The reservation for the next delivery, while it is waiting or has just been granted. */
     private @Nullable Reservation pendingReservation;
 
     private boolean isGranted;
     private boolean isReading;
     private boolean isClosed;
-    /** Shrinks on eviction to what consumers took, and doubles with each read. */
+    /** Size of the next read. Doubles with each read, and on eviction shrinks to the number of messages delivered. */
     private int messagesPerRead = MAX_READ_MESSAGES;
 
     private int deliveredSinceRead;
@@ -79,8 +79,8 @@ final class ReadAhead {
     }
 
     /**
-     * Returns the next message to deliver, if it is on disk or {@link #needsReservation}. Returns null while it waits for memory or
-     * for the disk; then a turn follows.
+     * Returns the next message to deliver, which is on disk or {@link #needsReservation}. Returns null while it is
+     * waiting for memory or a disk read; a turn is scheduled when the wait ends.
      */
     @Nullable
     Message acquire(MessageCursor head) {
@@ -137,7 +137,7 @@ final class ReadAhead {
     }
 
     /**
-     * Starts the next read in time, if there is memory to spare. Called after deliveries.
+     * Starts the next read early if there is spare memory. Called after deliveries.
      *
      * @param head the next message to deliver
      */
@@ -160,7 +160,7 @@ final class ReadAhead {
         }
     }
 
-    /** Moves the frontier to the next ready message that is not in memory. */
+    /** Advances the read cursor to the next ready message that is not in memory. */
     private boolean findOnDisk() {
         for (int skipped = 0; skipped < MAX_SKIPPED_MESSAGES && live.findReady(readCursor); skipped++) {
             if (live.chunkAt(readCursor).message(readCursor.slot) == null) {
@@ -171,7 +171,7 @@ final class ReadAhead {
         return false;
     }
 
-    /** Reads the message at the frontier, and as many further ones as the reservation can grow for. */
+    /** Reads the message at the read cursor, and as many more as the reservation can grow to cover. */
     private void read(Reservation reservation) {
         reservation.tryGrow(MAX_READ_BYTES);
         List<BodyReader.Request> requests = new ArrayList<>();
@@ -244,7 +244,7 @@ final class ReadAhead {
         idleChecks = 0;
     }
 
-    /** Records reserved bytes that leave for a subscriber on another executor, or (if negative) have arrived there. */
+    /** Records reserved bytes sent to a subscriber on another executor or, if negative, received by it. */
     void addInFlight(long bytes) {
         inFlightBytes += bytes;
         if (bytes < 0) {
@@ -255,7 +255,7 @@ final class ReadAhead {
     /**
      * Releases the memory that the turn has freed or left unused.
      *
-     * @param isIdle whether the deliveries have stopped for now
+     * @param isIdle whether no further turn has been requested
      */
     void endTurn(boolean isIdle) {
         if (isGranted) {

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ready messages, which are all messages that are not unacked. Higher priorities come first, and within a priority
- * lower ids. Each priority in use has a cursor at or before its first ready message. The cursor moves back when an
- * older message is requeued or merged in. No memory is used per message.
+ * A view of a queue's ready (not unacked) messages, ordered by descending priority and then by id. Each priority in use
+ * has a cursor at or before its first ready message. The cursor moves back when an older message is requeued or merged
+ * in. No memory is used per message.
  */
 final class ReadySet {
     private final LiveMessages live;
@@ -58,7 +58,7 @@ final class ReadySet {
         return first;
     }
 
-    /** The first ready message; null while its content is not in memory. */
+    /** Returns the first ready message, or null if its content is not in memory. */
     @Nullable
     Message message() {
         return live.chunkAt(first).message(first.slot);
@@ -77,7 +77,7 @@ final class ReadySet {
                 || (cursor.epoch == lastInheritedId.epoch() && cursor.index <= lastInheritedId.index());
     }
 
-    /** The ids of all messages that are unacked, or whose next delivery will be marked as redelivered. */
+    /** Returns the ids of all messages that are unacked, or whose next delivery will be marked as redelivered. */
     IdRangeSet deliveredIds() {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();
@@ -95,7 +95,7 @@ final class ReadySet {
     /**
      * Marks the first message as unacked.
      *
-     * @return whether its body was read from disk, and is freed again
+     * @return whether its body was read from disk, and has now been evicted again
      */
     boolean takeFirst() {
         live.markUnacked(first);
@@ -119,12 +119,12 @@ final class ReadySet {
         }
     }
 
-    /** An older message was merged in, which may be before the cursor. */
+    /** Rewinds the cursor if necessary after an older message has been merged in. */
     void onMerged(MessageId id) {
         cursor(live.priority(id)).rewindTo(id.epoch(), id.index());
     }
 
-    /** The ids of all ready messages. */
+    /** Returns the ids of all ready messages. */
     IdRangeSet ids() {
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         MessageCursor cursor = new MessageCursor();

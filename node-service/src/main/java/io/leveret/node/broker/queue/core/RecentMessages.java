@@ -11,41 +11,41 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last messages that came into a queue while somebody watches it. A queue with quick consumers is nearly always
- * empty, so its content alone would show nothing. Owned by the queue's executor. Bound: {@link #MAX_MESSAGES} messages,
- * with {@link #MAX_BODY_BYTES} of each body.
+ * Records the most recently published messages while a user is watching the queue. A queue with fast consumers is
+ * nearly always empty, so its content alone would show nothing. Owned by the queue's executor. Bound:
+ * {@link #MAX_MESSAGES} messages, with {@link #MAX_BODY_BYTES} of each body.
  */
 public final class RecentMessages implements QueueLog {
-    /** How many messages a tail has. */
+    /** Maximum number of recent messages to keep. */
     public static final int MAX_MESSAGES = 50;
 
     private static final int MAX_BODY_BYTES = 4096;
 
-    /** Longer than the slowest refresh of a page. */
+    /** Duration of a watch. Must exceed the longest refresh interval of the management UI. */
     private static final long WATCH_DURATION_NANOS = TimeUnit.SECONDS.toNanos(90);
 
     private final QueueLog log;
     private final SerialExecutor executor;
     private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>(0);
 
-    /** Ends the watch; null while nobody watches. */
+    /** Timer that ends the watch, or null if the queue is not being watched. */
     private @Nullable Cancellable watchTimer;
 
-    /** Stands between a leader and its log. */
+    /** Wraps a leader's log to observe the events appended to it. */
     public RecentMessages(QueueLog log, SerialExecutor executor) {
         this.log = log;
         this.executor = executor;
     }
 
     /**
-     * A message with the beginning of its body.
+     * A recently published message, possibly with a truncated body.
      *
      * @param bodyBytes the length of the whole body
-     * @param preview null if the message was not read
+     * @param preview the truncated message, or null if it was not read
      */
     public record Arrival(
             MessageId id, int bodyBytes, @Nullable Message preview) {
-        /** Cuts the body if it is long. */
+        /** Creates an instance, truncating a long body. */
         public static Arrival of(MessageId id, Message message) {
             byte[] body = message.body();
             return new Arrival(
@@ -74,7 +74,7 @@ public final class RecentMessages implements QueueLog {
         return id;
     }
 
-    /** Begins or prolongs the watch, and returns what it has seen. */
+    /** Starts or extends the watch, and returns the messages recorded so far. */
     public List<Arrival> watch() {
         if (watchTimer != null) {
             watchTimer.cancel();

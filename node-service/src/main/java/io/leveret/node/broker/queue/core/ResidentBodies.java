@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
- * Keeps the message bodies of one replica within its share of the node's memory budget. It frees bodies that the
- * journal has on disk. Leaders and mirrors use it. The messages that are delivered next stay longest: a sweep begins
- * with the oldest messages, keeps as many as fit into half of the share, and frees later ones.
+ * Keeps the message bodies of one replica, leader or mirror, within its share of the node's memory budget by evicting
+ * bodies that are in the journal. The messages to be delivered next stay longest: a sweep starts at the oldest message,
+ * retains as many as fit in half of the share, and evicts later ones.
  *
  * <p>Owned by the queue's executor. Each call does a bounded amount of work.
  */
 public final class ResidentBodies {
-    /** The most messages that one call looks at, which takes some tens of microseconds. */
+    /** Maximum number of messages that one call scans, which takes some tens of microseconds. */
     private static final int MAX_SCANNED_MESSAGES = 4096;
-    /** The number of calls to skip after a sweep that reached the end of the queue, unless much is added meanwhile. */
+    /** Number of calls to skip after a sweep reaches the end of the queue, unless memory use grows significantly. */
     private static final int CALLS_BETWEEN_SWEEPS = 64;
     /** A lazy queue keeps a few batches in memory, so that a fast consumer needs no disk. */
     private static final long MAX_LAZY_BYTES = 128 * 1024;
 
-    /** Without a backlog, messages are settled before there are so many, which is cheaper than to free them. */
+    /** Limit for a mirror. Without a backlog, messages are settled before it is reached, which avoids evictions. */
     private static final long MAX_MIRROR_BYTES = 2 << 20;
 
     private final LiveMessages live;
@@ -36,7 +36,7 @@ public final class ResidentBodies {
     private long reportedBytes;
     private boolean isClosed;
 
-    /** @param isReadable whether the journal has a position on disk */
+    /** @param isReadable tests whether the record at a journal position can be read from disk */
     public ResidentBodies(LiveMessages live, MemoryBudget budget, LongPredicate isReadable) {
         this.live = live;
         this.budget = budget;
@@ -55,22 +55,22 @@ public final class ResidentBodies {
     }
 
     /**
-     * Whether the replica uses more than its share. Then messages that are not in the journal should be written there,
-     * too.
+     * Whether the replica exceeds its share, in which case messages that are not in the journal should be written to
+     * it.
      */
     public boolean isOverLimit() {
         return bytes() > maxBytes();
     }
 
     /**
-     * Sets whether this is the mirror of a durable queue. It delivers nothing, so bodies that are on disk would only make work
-     * for the garbage collector.
+     * Sets whether this is a mirror of a durable queue. A mirror delivers nothing, so caching bodies that are on disk
+     * would only burden the garbage collector.
      */
     public void setDurableMirror(boolean isDurableMirror) {
         this.isDurableMirror = isDurableMirror;
     }
 
-    /** Whether it holds more than the least share. */
+    /** Whether the replica holds more bytes than the smallest share, which is that of a lazy queue. */
     public boolean isLarge() {
         return bytes() > MAX_LAZY_BYTES;
     }
@@ -81,14 +81,14 @@ public final class ResidentBodies {
     }
 
     /**
-     * Reports the memory in use, and frees bodies over the limit. Called after batches of events, and when more records
-     * are on disk.
+     * Reports memory use to the budget, and evicts bodies over the limit. Called after batches of events, and when more
+     * records have reached the disk.
      */
     public void trim() {
         reportUsage();
         boolean isAllJournalled = isDurableMirror && live.persistentCount() == live.count();
         long maxBytes = Math.min(maxBytes(), isAllJournalled ? MAX_MIRROR_BYTES : Long.MAX_VALUE);
-        // An idle replica gets few calls, so then it neither skips one nor stops at the end of the queue.
+        // Idle replicas are trimmed rarely, so when over budget, skip no calls and wrap around at the end.
         boolean mayRestart = budget.isExceeded();
         callsToSkip = mayRestart ? 0 : callsToSkip;
         int stepsLeft = MAX_SCANNED_MESSAGES;
@@ -120,7 +120,7 @@ public final class ResidentBodies {
     }
 
     /**
-     * Frees the body of one message if possible.
+     * Evicts the body at the sweep cursor if possible.
      *
      * @return false if the sweep must wait until the record is on disk
      */
@@ -158,8 +158,8 @@ public final class ResidentBodies {
     }
 
     /**
-     * Returns the next messages in memory that are not in the journal, so that they can be written there. Each is
-     * returned once, until the end of the queue is reached.
+     * Returns the next in-memory messages that are not in the journal, so that they can be written to it. Each is
+     * returned once per pass over the queue.
      */
     public List<LiveMessage> nextUnjournalled(long maxBytes) {
         List<LiveMessage> found = new ArrayList<>();
@@ -181,12 +181,12 @@ public final class ResidentBodies {
             }
             live.skip(unjournalledCursor);
         }
-        // The last sweep could not free these, so they count as added since.
+        // The last sweep could not evict these messages, so count them as added since then.
         bytesAfterSweep -= bytes;
         return found;
     }
 
-    /** The replica closes. Its share becomes free. */
+    /** Releases the replica's share of the budget. Idempotent. */
     public void close() {
         budget.addReplicas(isClosed ? 0 : -1);
         isClosed = true;

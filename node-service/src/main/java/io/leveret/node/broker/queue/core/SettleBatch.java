@@ -5,8 +5,8 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.Arrays;
 
 /**
- * Collects the ids that are settled during one batch, and appends one event for each reason. At {@link #MAX_RANGES} runs
- * the event is appended early.
+ * Collects the ids settled during one batch, and appends one event per reason. An event is appended early when it
+ * reaches {@link #MAX_RANGES} ranges.
  */
 final class SettleBatch {
     private static final int MAX_RANGES = 4096;
@@ -29,7 +29,7 @@ final class SettleBatch {
         }
     }
 
-    /** Appends the events of all ids collected so far. */
+    /** Appends the events for all ids collected so far. */
     void flush() {
         for (QueueEvent.Reason reason : REASONS) {
             if (!idsByReason[reason.ordinal()].isEmpty()) {
@@ -42,7 +42,7 @@ final class SettleBatch {
         lastEventId = log.append(new QueueEvent.Settled(idsByReason[reason.ordinal()].build(), reason));
     }
 
-    /** The last event that was appended here. Everything that was settled before it is in the log. */
+    /** Returns the id of the last event that this object appended. All earlier settlements are in the log. */
     MessageId lastEventId() {
         return lastEventId;
     }

@@ -10,25 +10,25 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer at the leader: what it may still take, and what it has not settled.
+ * The leader's state for one consumer: its remaining capacity and its unsettled deliveries.
  *
  * <pre>
  * open ── cancel ──► cancelled (settles still count) ── close ──► closed (all requeued)
  *   └──────────────────────────── close ─────────────────────────────┘
  * </pre>
  *
- * Bounds: unsettled ≤ prefetch (if not 0); on the way to another executor ≤ {@link #MAX_IN_FLIGHT} messages and about
- * {@link #MAX_IN_FLIGHT_BYTES} bytes, so that a slow loop or link is not flooded. On the queue's own executor the
- * subscriber's isWritable is the bound. Owned by the queue's executor.
+ * Bounds: unsettled ≤ prefetch (if not 0); in flight to another executor ≤ {@link #MAX_IN_FLIGHT} messages and about
+ * {@link #MAX_IN_FLIGHT_BYTES} bytes, so that a slow loop or link is not flooded. A subscriber on the queue's own
+ * executor is limited by its isWritable instead. Owned by the queue's executor.
  */
 final class SubscriptionState implements LeaderSubscription {
     /**
-     * The most messages in flight. It is the number of unanswered publishes that a connection may have (PublishWindow).
-     * So many messages may arrive while a report returns through a busy event loop. With a smaller window a fast
-     * publisher would starve the consumers.
+     * Maximum number of messages in flight. Equals a connection's limit on unconfirmed publishes (PublishWindow),
+     * because that many may arrive while a batch's receipt returns through a busy event loop. With a smaller window, a
+     * fast publisher would starve the consumers.
      */
     static final int MAX_IN_FLIGHT = 8192;
-    /** The most bytes in flight: a few socket buffers. */
+    /** Maximum bytes in flight, about the size of a few socket buffers. */
     static final long MAX_IN_FLIGHT_BYTES = 2 << 20;
 
     private final Owner owner;
@@ -56,22 +56,22 @@ final class SubscriptionState implements LeaderSubscription {
 
     /** The queue to which the subscription belongs. All calls run on the queue's executor. */
     interface Owner {
-        /** The subscription has started a batch. The queue sends it at the end of its turn. */
+        /** Called when the subscription starts a batch. The queue sends the batch at the end of its turn. */
         void onBatchStarted(SubscriptionState subscription);
 
-        /** The subscriber has received deliveries for which so many bytes were reserved. */
+        /** Called when the subscriber has received a batch, with the bytes that were reserved for it. */
         void onHandedOver(long reservedBytes);
 
-        /** The subscription may be able to take more deliveries. */
+        /** Called when the subscription may be able to take more deliveries. */
         void onCapacityChanged(SubscriptionState subscription);
 
-        /** Settles those of the deliveries from..to that are still unsettled. */
+        /** Settles the deliveries in from..to that are still unsettled. */
         void settle(SubscriptionState subscription, long from, long to, Settlement settlement);
 
-        /** The delivery never reached the client. Its message becomes ready again, without the redelivered flag. */
+        /** Requeues a delivery that never reached the client, without the redelivered flag. */
         void returnUndelivered(SubscriptionState subscription, long number);
 
-        /** The subscription gets no more deliveries. */
+        /** Called when the subscription is cancelled. */
         void onCancelled(SubscriptionState subscription);
     }
 
@@ -124,7 +124,7 @@ final class SubscriptionState implements LeaderSubscription {
                 && subscriber.isWritable();
     }
 
-    /** Delivers the message: at once if the subscriber runs on this executor, otherwise with the batch. */
+    /** Delivers the message directly if the subscriber is on the same event loop, or else adds it to the batch. */
     void deliver(Message message, long epoch, long index, boolean isRedelivered) {
         lastNumber++;
         if (!options.isNoAck()) {
@@ -151,7 +151,7 @@ final class SubscriptionState implements LeaderSubscription {
         inFlightBytes += message.memoryBytes();
     }
 
-    /** Adds the reservation of the last delivery to its batch. Returns false if the subscriber has the message already. */
+    /** Adds the reservation of the last delivery to its batch. Returns false if the message was delivered directly. */
     boolean addReserved(long bytes) {
         if (batch == null) {
             return false;
@@ -160,7 +160,7 @@ final class SubscriptionState implements LeaderSubscription {
         return true;
     }
 
-    /** Sends the batch on its way. */
+    /** Hands the pending batch, if any, over to the subscriber's executor. */
     void flush() {
         DeliveryBatch pendingBatch = batch;
         if (pendingBatch != null) {
@@ -169,7 +169,7 @@ final class SubscriptionState implements LeaderSubscription {
         }
     }
 
-    /** The subscriber has a batch. */
+    /** Called when the subscriber has received a batch. */
     private void onBatchDelivered(DeliveryBatch deliveredBatch) {
         inFlight -= deliveredBatch.count();
         inFlightBytes -= deliveredBatch.bytes();
@@ -277,7 +277,7 @@ final class SubscriptionState implements LeaderSubscription {
         }
     }
 
-    /** The leadership or the queue ends. Nothing is requeued, and the subscriber hears nothing. */
+    /** Closes the subscription when the leadership or queue ends, without requeueing or notifying the subscriber. */
     void abort() {
         isOpen = false;
         isClosed = true;

@@ -4,14 +4,14 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import java.util.Arrays;
 
 /**
- * The unsettled deliveries of one subscription: delivery number → message id, in number order, in three arrays of
- * longs. Most deliveries are settled in order. When the arrays are full, entries that were settled out of order are
- * removed, so that the arrays never exceed twice the unsettled deliveries.
+ * Maps the unsettled delivery numbers of one subscription to message ids, in three parallel arrays sorted by number.
+ * Most deliveries are settled in order. Entries settled out of order are removed when the arrays fill up, so the arrays
+ * only grow when more than half of the entries are unsettled.
  */
 public final class UnsettledDeliveries {
     private static final int INITIAL_CAPACITY = 8;
     private static final int MAX_RETAINED_CAPACITY = 1024;
-    /** Indexes of ids start at 1, so 0 marks a settled entry. */
+    /** Message indexes start at 1, so 0 marks a settled entry. */
     private static final long SETTLED = 0;
 
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -25,7 +25,7 @@ public final class UnsettledDeliveries {
         return count;
     }
 
-    /** Adds a delivery; its number is higher than all before. */
+    /** Adds a delivery, whose number must be higher than all previous ones. */
     public void add(long number, long epoch, long index) {
         if (end == numbers.length) {
             compactOrGrow();
@@ -37,7 +37,7 @@ public final class UnsettledDeliveries {
         count++;
     }
 
-    /** The place of the first entry with this number or a higher one, settled or not; {@link #end()} without one. */
+    /** Returns the first slot, settled or not, with at least this number, or {@link #end()} if there is none. */
     int slotOf(long number) {
         if (head == end || number <= numbers[head]) {
             return head;
@@ -59,7 +59,7 @@ public final class UnsettledDeliveries {
         return low;
     }
 
-    /** Beyond the last place. */
+    /** Returns the slot after the last entry. */
     int end() {
         return end;
     }
@@ -80,13 +80,13 @@ public final class UnsettledDeliveries {
         return indexes[slot];
     }
 
-    /** Marks an entry settled; places stay what they are until {@link #trim}. */
+    /** Marks an entry as settled. Slots remain valid until {@link #trim} is called. */
     void settle(int slot) {
         indexes[slot] = SETTLED;
         count--;
     }
 
-    /** Frees the settled entries at the front. Ends a series of {@link #settle}. */
+    /** Discards the settled entries at the front. Must be called after a series of {@link #settle} calls. */
     void trim() {
         if (count == 0) {
             head = 0;
@@ -124,7 +124,7 @@ public final class UnsettledDeliveries {
         indexes = Arrays.copyOf(indexes, length);
     }
 
-    /** Adds the ids of the unsettled entries from..to. @return how many */
+    /** Adds the ids of the unsettled entries in from..to to the builder, and returns their number. */
     public int collectIds(long from, long to, IdRangeSetBuilder builder) {
         int idCount = 0;
         for (int slot = slotOf(from); slot < end && numbers[slot] <= to; slot++) {
@@ -146,7 +146,7 @@ public final class UnsettledDeliveries {
         trim();
     }
 
-    /** Entries for which there is room, settled ones included: what bounds the memory. */
+    /** Returns the length of the arrays, which includes settled entries and determines the memory use. */
     int capacity() {
         return numbers.length;
     }

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mirrors that left the in-sync set while their nodes ran, and have not restarted since. The cluster chose not to wait for
- * them, so they get what they missed even with ha-sync-mode manual. Every replica notes them, because it may lead next. Owned
- * by the queue's executor.
+ * Tracks the mirrors that left the in-sync set while their node was up, and have not restarted since. It was the
+ * cluster's decision to stop waiting for them, so they are resynchronised even if ha-sync-mode is manual. Every replica
+ * tracks them, because it may become the next leader. Owned by the queue's executor.
  */
 final class AutoResyncMirrors {
 
@@ -39,7 +39,7 @@ final class AutoResyncMirrors {
         return nodes.contains(node);
     }
 
-    /** An operator has cancelled the synchronisation. */
+    /** Called when an operator cancels the synchronisation. */
     void clear() {
         nodes = List.of();
     }

@@ -4,18 +4,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether publishes wait for a join, instead of being nacked, while too few replicas are in sync. They wait for the
- * live mirrors that were already outside the in-sync set when the shortage began, because those may only have been held back.
- * This needs no knowledge of the eviction, which an earlier leader may have made. The wait ends at the mirror deadline.
+ * Decides whether publishes wait for a mirror to join, instead of being nacked, while too few replicas are in sync.
+ * They wait for live mirrors that were already out of sync when the shortage started, because those may only be in an
+ * eviction backoff. This works even if an earlier leader evicted them. The wait ends at the mirror deadline.
  *
- * <p>Deterministic, no I/O. Owned by one {@link LeaderCore}.
+ * <p>Deterministic. Owned by one {@link LeaderCore}.
  */
 final class AwaitedJoins {
     private final InSyncSet inSync;
 
     /** The placement at the last {@link #update}. */
     private ReplicaSet previousPlacement;
-    /** The awaited nodes; null while enough replicas are in sync. */
+    /** The nodes being waited for, or null while enough replicas are in sync. */
     private @Nullable List<Integer> awaitedNodes;
 
     private @Nullable Long waitStartNanos;
@@ -25,7 +25,7 @@ final class AwaitedJoins {
         this.previousPlacement = inSync.placement();
     }
 
-    /** Must be called whenever the placement or the number of needed replicas changes. */
+    /** Must be called whenever the placement or the required number of in-sync replicas changes. */
     void update(int requiredInSync) {
         ReplicaSet placement = inSync.placement();
         if (placement.inSyncCount() >= requiredInSync) {
@@ -51,7 +51,7 @@ final class AwaitedJoins {
         }
     }
 
-    /** Whether the awaited mirrors can still bring the in-sync set to this size. */
+    /** Returns whether the awaited mirrors can still bring the in-sync set up to the required size. */
     boolean canReach(int requiredInSync) {
         return awaitedNodes != null
                 && inSync.placement().inSyncCount()

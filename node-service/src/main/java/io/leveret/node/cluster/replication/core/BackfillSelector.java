@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the next messages for a mirror or a passive copy that lacks them. Pure. */
+/** Selects the next missing messages to send to a mirror or a passive queue. Deterministic. */
 public final class BackfillSelector {
     private BackfillSelector() {}
 
-    /** The oldest live messages among the ids, within both limits. A single message may exceed the bytes. */
+    /** Returns the oldest live messages among the ids, up to both limits. The first one is always included. */
     public static List<LiveMessage> selectBatch(
             LiveMessages live, IdRangeSet missingIds, long maxMessages, long maxBytes) {
         List<LiveMessage> selected = new ArrayList<>();
@@ -34,8 +34,8 @@ public final class BackfillSelector {
     }
 
     /**
-     * The first live message among the ids after this one; null if there is none. A settled message is passed over. For a
-     * mirror it counts as missing until the settle is committed, because a new leader may undo it.
+     * Returns the first live message among the ids that follows {@code after}, or null. Settled messages are skipped.
+     * They still count as missing on a mirror until the settlement is committed, because a new leader may undo it.
      */
     public static @Nullable LiveMessage firstAfter(LiveMessages live, IdRangeSet missingIds, MessageId after) {
         MessageId cursor = after;

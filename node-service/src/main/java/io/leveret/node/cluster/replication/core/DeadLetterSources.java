@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The dead-letter sources of a target. For each source the target's leader remembers the highest epoch that has opened
- * a session, and refuses lower ones. A replaced leader of the source might still send dead letters that its successor
- * has sent and settled, and that the target was told to forget.
+ * Fences the source queues that dead-letter into one target queue. For each source, the target's leader records the
+ * highest epoch that has opened a session, and rejects lower ones. Otherwise a deposed source leader could resend dead
+ * letters that its successor has already settled, and that the target no longer deduplicates.
  *
- * <p>A new leader of the target begins with an empty table. That is safe, because a node applies metadata in order: it
- * learns that a leader of the source was replaced before it learns of the new leader of the target. Owned by the
- * queue's executor. Bound: one entry for each source that exists.
+ * <p>A new target leader starts with an empty table. This is safe because a node applies metadata in order, so it sees
+ * that a source's leader was replaced before it sees the target's new leader. Owned by the queue's executor. Bound: one
+ * entry per existing source.
  */
 final class DeadLetterSources {
     private static final MessageId MAX_ID = new MessageId(Long.MAX_VALUE, 0);
@@ -27,9 +27,9 @@ final class DeadLetterSources {
     }
 
     /**
-     * A leader of a source opens a session. This ends the sessions of earlier leaders of the source.
+     * Called when a source's leader opens a session. Closes the sessions of that source's earlier leaders.
      *
-     * @return false if a later leader of the source has opened one before
+     * @return false if a later leader of the source has already opened a session
      */
     boolean admit(OriginMessage.Open open, Map<ChannelKey, OriginChannel> channels) {
         Long highestEpoch = epochsBySource.get(open.source());
@@ -44,12 +44,12 @@ final class DeadLetterSources {
         return true;
     }
 
-    /** How many sources are remembered. */
+    /** Returns the number of tracked sources. */
     int count() {
         return epochsBySource.size();
     }
 
-    /** Forgets dead letters that have left their source for good. */
+    /** Removes the dedupe entries of dead letters that have permanently left their source. */
     void onDeadLettersSettled(OriginMessage.DeadLettersSettled settled) {
         if (log.state().dedupeTables().deadLetterSources().contains(settled.source())) {
             log.appendEvent(new ReplicaRecord.DeadLettersSettled(
@@ -57,7 +57,7 @@ final class DeadLetterSources {
         }
     }
 
-    /** Forgets queues that were deleted: nobody sends their dead letters again. */
+    /** Removes the state of deleted source queues, whose dead letters can no longer be resent. */
     void removeDeletedSources() {
         epochsBySource.keySet().removeIf(output::isDeleted);
         for (long source : log.state().dedupeTables().deadLetterSources()) {
@@ -67,7 +67,7 @@ final class DeadLetterSources {
         }
     }
 
-    /** After a purge, a restore that is resumed begins this queue again. */
+    /** Discards the progress of restores, so that a restore that resumes after a purge starts this queue over. */
     void resetRestores() {
         for (long source : RestorePublishIds.sources(log.state())) {
             log.appendEvent(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, MAX_ID, new IdRangeSet()));

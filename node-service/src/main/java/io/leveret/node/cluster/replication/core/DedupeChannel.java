@@ -9,19 +9,19 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepted publishes of one channel that its origin may send again: number → id, sorted by number, in a ring of
- * arrays. Numbers nearly always come in ascending order, and leave at the low end.
+ * Maps the publish numbers of one channel to message ids, for the publishes that may still be resent. Stored in ring
+ * buffers sorted by number, since numbers are nearly always added at the high end and removed at the low end.
  */
 final class DedupeChannel {
-    /** A wide fanout has a table for each pair of a channel and a queue, mostly with one entry. */
+    /** Small, because a wide fanout has one table per channel and queue, usually with a single entry. */
     private static final int INITIAL_CAPACITY = 1;
 
     private static final int MIN_COMPACTION_THRESHOLD = 16;
 
     final ChannelKey key;
-    /** Highest number ever accepted; 0: none. */
+    /** The highest number ever accepted, or 0 if none. */
     long highestNumber;
-    /** The channel publishes no more, and is kept only for a freeze. */
+    /** Whether the channel is closed, and only retained because of a freeze. */
     boolean isClosed;
 
     private long[] numbers = new long[INITIAL_CAPACITY];
@@ -29,7 +29,7 @@ final class DedupeChannel {
     private long[] indexes = new long[INITIAL_CAPACITY];
     private int head;
     private int count;
-    /** During a freeze, trimming searches all entries only when there are so many. That costs O(1) amortised. */
+    /** Size at which trimming next scans all entries during a freeze. Doubling it keeps the cost O(1) amortised. */
     private int compactionThreshold = MIN_COMPACTION_THRESHOLD;
 
     DedupeChannel(ChannelKey key) {
@@ -40,7 +40,7 @@ final class DedupeChannel {
         return count;
     }
 
-    /** Adds a number; one that is there gets the new id. */
+    /** Adds an entry, or replaces the id if the number is already present. */
     void put(long number, long epoch, long index) {
         int offset = count;
         if (count > 0 && numbers[slot(count - 1)] >= number) {
@@ -69,7 +69,7 @@ final class DedupeChannel {
         return binarySearch(number) >= 0;
     }
 
-    /** The id under which the number was accepted, or null. */
+    /** Returns the id under which the number was accepted, or null. */
     @Nullable
     MessageId get(long number) {
         int offset = binarySearch(number);
@@ -87,7 +87,7 @@ final class DedupeChannel {
         count--;
     }
 
-    /** Forgets the numbers below the floor, except those whose id is older than the frozen epoch. */
+    /** Removes the numbers below the floor, except those with an id from before the frozen epoch. */
     void trim(long floor, long frozenEpoch) {
         while (count > 0 && numbers[head] < floor && epochs[head] >= frozenEpoch) {
             head = (head + 1) & (numbers.length - 1);
@@ -103,7 +103,7 @@ final class DedupeChannel {
         retainIf(number -> number >= floor, frozenEpoch);
     }
 
-    /** Forgets all other numbers, except those whose id is older than the frozen epoch. */
+    /** Removes the numbers that fail the predicate, except those with an id from before the frozen epoch. */
     void retainIf(LongPredicate shouldRetain, long frozenEpoch) {
         int retainedCount = 0;
         for (int offset = 0; offset < count; offset++) {
@@ -165,7 +165,7 @@ final class DedupeChannel {
         return channel;
     }
 
-    /** The place of the number, or {@code -1 - place} where it belongs. */
+    /** Returns the index of the number, or {@code -1 - insertionPoint} if it is absent. */
     private int binarySearch(long number) {
         int low = 0;
         int high = count - 1;

@@ -18,34 +18,34 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers which publishes a queue has accepted, to recognise copies: see docs/internals/replication.md, "Copies of a
- * publish". Part of the replicated state.
+ * Records the publishes that a queue has accepted, so that resends can be detected. See docs/internals/replication.md,
+ * "Copies of a publish". Part of the replicated state.
  *
  * <pre>
- * channels  for each channel the highest number, and number → id of the publishes that its origin may send again
- * freeze    entries with an id older than this epoch stay, because an abandoned replica may have a duplicate
- * resent    origin → id of the publishes that came more than once, because another replica may have a duplicate
- * copies    ids that are known only because another copy of their publish is here: nobody settled them
+ * channels    per channel: the highest number, and number → id for the publishes that may still be resent
+ * freeze      entries from before this epoch are retained, because an abandoned replica may have a duplicate
+ * resent      publish id → message id for resent publishes, because another replica may have a duplicate
+ * duplicates  ids that are known only because the same publish is here under another id; no consumer settled them
  * </pre>
  *
- * A dead letter is recorded by its source in place of a channel. Dead letters come in any order, and are forgotten when
- * their source says so.
+ * A dead letter is recorded under its source queue instead of a channel. Dead letters arrive in any order, and their
+ * entries are removed when the source reports them as settled.
  *
- * <p>An entry counts only while the replica knows its id; the caller must check that. Bounds: the unanswered publishes
- * of all origins; during a freeze also those of its beginning; {@link #MAX_RESENT_ENTRIES} resent publishes, of which the
- * oldest go first.
+ * <p>An entry is only valid while its id is known to the replica, which the caller must check. Bounds: the unconfirmed
+ * publishes of all origins; during a freeze, also those from when it started; and {@link #MAX_RESENT_ENTRIES} resent
+ * publishes, of which the oldest are evicted first.
  */
 public final class DedupeTables {
-    /** Some 15 MB at most. Beyond it a merge may bring a duplicate, but nothing is lost. */
+    /** Uses up to about 15 MB. Beyond this limit a merge may create a duplicate, but no message is lost. */
     static final int MAX_RESENT_ENTRIES = 100_000;
 
     private final Map<ChannelKey, DedupeChannel> channels = new HashMap<>();
     private Map<PublishId, MessageId> resent = new LinkedHashMap<>();
     private IdRangeSet duplicateIds = new IdRangeSet();
     private long frozenEpoch;
-    /** The channel that was asked for last. The publishes of a channel come in batches. */
+    /** Caches the last lookup, because a channel's publishes arrive in batches. */
     private @Nullable DedupeChannel cachedChannel;
-    /** The replica's own tables from before its cut, until it is in sync. */
+    /** The replica's own tables from before its cut. Retained until it is in sync. */
     private @Nullable DedupeTables previousTables;
 
     DedupeTables copy() {
@@ -66,8 +66,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Keeps the replica's own tables beside those that it takes over from its leader. It needs them if it must lead
-     * before its messages are compared.
+     * Retains the replica's own tables alongside those received from the leader. They are needed if the replica becomes
+     * the leader before its messages have been compared.
      */
     void retainPrevious(DedupeTables oldTables, Predicate<MessageId> isLive) {
         DedupeTables retained = new DedupeTables();
@@ -78,16 +78,16 @@ public final class DedupeTables {
         previousTables = retained.channels.isEmpty() && retained.resent.isEmpty() ? null : retained;
     }
 
-    /** This replica is in sync. The leader's tables are right for all its messages. */
+    /** Called once the replica is in sync, since the leader's tables then cover all its messages. */
     void discardPrevious() {
         previousTables = null;
     }
 
     /**
-     * Finds messages that this replica has twice, because it was cut and is not in sync yet: live under its own id, and
-     * known under the leader's.
+     * Finds publishes that a cut but unsynchronised replica has under two ids: live under its own id, and known under
+     * the leader's.
      *
-     * @return its own ids, which are to be settled
+     * @return the replica's own ids, which the caller must settle
      */
     IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         IdRangeSet duplicates = new IdRangeSet();
@@ -108,7 +108,7 @@ public final class DedupeTables {
         return duplicates;
     }
 
-    /** This replica leads before it was in sync. Its own earlier tables count again. */
+    /** Restores the replica's own earlier tables when it becomes the leader before it was in sync. */
     void restorePrevious(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         if (previousTables != null) {
             addLiveEntries(previousTables, isLive, knownIds::contains);
@@ -117,8 +117,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Adds the entries of live messages that have no entry here that counts. Settled messages are left out: they may be
-     * settled only because the leader has another copy, which may be missing here.
+     * Copies the entries of live messages that have no valid entry in these tables. Settled messages are skipped,
+     * because they may have been settled only as duplicates of a message that this replica lacks.
      */
     private void addLiveEntries(DedupeTables other, Predicate<MessageId> isLive, Predicate<MessageId> isValid) {
         for (DedupeChannel each : other.channels.values()) {
@@ -144,13 +144,13 @@ public final class DedupeTables {
         frozenEpoch = epoch;
     }
 
-    /** The state of a freeze, to undo its end. */
+    /** The state that is needed to undo the end of a freeze. */
     record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet duplicateIds) {}
 
     /**
-     * Ends the freeze: no abandoned replica can bring a message any more.
+     * Ends the freeze, once no abandoned replica is left to merge.
      *
-     * @return what {@link #undoThaw} needs to undo this
+     * @return the state that {@link #undoThaw} needs to undo this call
      */
     FreezeState thaw() {
         FreezeState freezeState = new FreezeState(frozenEpoch, resent, duplicateIds);
@@ -166,7 +166,7 @@ public final class DedupeTables {
         duplicateIds = freezeState.duplicateIds();
     }
 
-    /** The end of a freeze is committed. Closed channels that were kept for it go. */
+    /** Removes the closed channels that were retained for a freeze, once its end is committed. */
     void removeClosedChannels() {
         if (frozenEpoch == 0) {
             channels.values().removeIf(channel -> channel.isClosed);
@@ -175,8 +175,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Recovery: adds a publish that only a {@link ReplicaRecord.SettledTransients} names, unless there is an entry for
-     * it whose id is known. Any other entry is of an earlier copy, which was undone.
+     * During recovery, adds a publish from a {@link ReplicaRecord.SettledTransients}, unless it already has an entry
+     * with a known id. An entry with an unknown id belongs to an earlier attempt that was undone.
      */
     void addRecovered(PublishId publishId, MessageId id, boolean isResent, IdRangeSet knownIds) {
         if (isResent) {
@@ -218,7 +218,7 @@ public final class DedupeTables {
     /**
      * Records an accepted publish.
      *
-     * @return the highest number before, for {@link #undoAccept}; -1 if the channel is new
+     * @return the channel's previous highest number, for {@link #undoAccept}, or -1 if the channel is new
      */
     long accept(PublishId publishId, long epoch, long index) {
         DedupeChannel channel = getOrCreateChannel(publishId);
@@ -228,7 +228,7 @@ public final class DedupeTables {
         return previousHighest;
     }
 
-    /** Removes an accepted publish. @param previousHighest what {@link #accept} returned */
+    /** Undoes {@link #accept}, given its return value. */
     void undoAccept(PublishId publishId, long previousHighest) {
         DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel == null) {
@@ -243,9 +243,9 @@ public final class DedupeTables {
     }
 
     /**
-     * Records the origin of a merged message, unless there is an entry for it whose id is known.
+     * Records the publish id of a merged message, unless it already has an entry with a known id.
      *
-     * @return whether it was added
+     * @return whether an entry was added
      */
     boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
         DedupeChannel channel = getOrCreateChannel(publishId);
@@ -268,7 +268,7 @@ public final class DedupeTables {
         }
     }
 
-    /** The id under which the publish was accepted, or null. */
+    /** Returns the message id under which the publish was accepted, or null. */
     @Nullable
     MessageId acceptedId(PublishId publishId) {
         DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
@@ -280,7 +280,7 @@ public final class DedupeTables {
         return resent.get(publishId);
     }
 
-    /** Finds the publishes of these messages. This searches all tables, so it is for rare cases. */
+    /** Visits the publishes of the given messages. Scans all tables, so it must not be used on a hot path. */
     void forEachPublish(IdRangeSet ids, BiConsumer<PublishId, MessageId> visitor) {
         for (DedupeChannel channel : channels.values()) {
             channel.forEach((number, id) -> {
@@ -305,7 +305,7 @@ public final class DedupeTables {
         return resent.size();
     }
 
-    /** @return what was noted for the origin before, or null */
+    /** Records a resent publish, and returns the previously recorded id or null. */
     @Nullable
     MessageId recordResent(PublishId publishId, MessageId id) {
         MessageId previousId = resent.put(publishId, id);
@@ -317,7 +317,7 @@ public final class DedupeTables {
         return previousId;
     }
 
-    /** Undoes {@link #recordResent}. @param previousId what it returned */
+    /** Undoes {@link #recordResent}, given its return value. */
     void undoRecordResent(PublishId publishId, @Nullable MessageId previousId) {
         if (previousId == null) {
             resent.remove(publishId);
@@ -326,7 +326,7 @@ public final class DedupeTables {
         }
     }
 
-    /** The publish that carried this floor is committed. Older entries of the channel go. */
+    /** Removes the channel's entries below the floor, once the publish that carried the floor is committed. */
     void trim(PublishId publishId, long floor) {
         DedupeChannel channel = channel(publishId.node(), publishId.boot(), publishId.channel());
         if (channel != null) {
@@ -335,10 +335,10 @@ public final class DedupeTables {
     }
 
     /**
-     * The end of a channel is committed.
+     * Called when the closing of a channel is committed.
      *
-     * @param isLost whether its node restarted: its last publishes may have reached another leader, too, so that
-     *     duplicates may exist
+     * @param isLost whether the channel's node restarted, in which case its last publishes may also have reached
+     *     another leader and have duplicates
      */
     void closeChannel(ChannelKey key, boolean isLost) {
         DedupeChannel channel = channels.get(key);
@@ -361,7 +361,7 @@ public final class DedupeTables {
         }
     }
 
-    /** Dead letters have left their source for good: those named, and all older than the floor. That is committed. */
+    /** Removes the given dead letters and all below the floor, once their settlement at the source is committed. */
     void removeDeadLetters(long source, MessageId floor, IdRangeSet deadLetters) {
         cachedChannel = null;
         channels.values().removeIf(channel -> {
@@ -378,7 +378,7 @@ public final class DedupeTables {
         });
     }
 
-    /** How many dead letters of a queue are remembered. */
+    /** Returns the number of recorded dead letters from a source queue. */
     int deadLetterCount(long source) {
         int count = 0;
         for (DedupeChannel channel : channels.values()) {
@@ -389,7 +389,7 @@ public final class DedupeTables {
         return count;
     }
 
-    /** The incarnations of the queues whose dead letters are remembered. */
+    /** Returns the incarnations of the source queues that have recorded dead letters. */
     Set<Long> deadLetterSources() {
         Set<Long> sources = new TreeSet<>();
         channels.keySet().forEach(key -> {
@@ -404,7 +404,7 @@ public final class DedupeTables {
         return channels.size();
     }
 
-    /** Shows the channels that are not closed. */
+    /** Visits the channels that are not closed. */
     void forEachOpenChannel(Consumer<ChannelKey> visitor) {
         channels.values().forEach(channel -> {
             if (!channel.isClosed) {
@@ -447,7 +447,7 @@ public final class DedupeTables {
         return read(in, 0);
     }
 
-    /** Former tables have no former tables. */
+    /** Previous tables must not be nested. */
     private static DedupeTables read(RecordReader in, int depth) {
         DedupeTables tables = new DedupeTables();
         if (in.getFlag()) {

@@ -3,25 +3,21 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * Knows the last event that a replica has on disk. It counts records as they are appended, and the journal tells how
- * many of them are durable. Events that are not journalled (transient messages) count as durable with the event before
- * them. Bound: the records that the journal has not written yet.
+ * Tracks the last event that a replica has on disk. It counts records as they are appended, and the journal reports how
+ * many of them are durable. Events that are not journalled (transient messages) become durable together with the
+ * preceding event. Bound: the records that the journal has not written yet.
  */
 final class DurabilityTracker {
     private static final int INITIAL_CAPACITY = 2;
 
     private long appendedCount;
     private long durableCount;
-    /** A ring of the records that are not durable: for each the last event before it. */
+    /** Ring buffer that holds, for each record that is not durable yet, the id of the preceding event. */
     private long[] epochs = new long[INITIAL_CAPACITY];
 
     private long[] indexes = new long[INITIAL_CAPACITY];
 
-    /**
-     * A record was appended to the journal.
-     *
-     * @param endEpoch the epoch of the last event before it, as {@code endIndex} its index
-     */
+    /** Called when a record is appended to the journal, with the id of the last event before it. */
     void onAppended(long endEpoch, long endIndex) {
         if (appendedCount - durableCount == epochs.length) {
             grow();
@@ -32,7 +28,7 @@ final class DurabilityTracker {
         appendedCount++;
     }
 
-    /** How many records went to the journal. */
+    /** Returns the number of records appended to the journal. */
     long appendedCount() {
         return appendedCount;
     }
@@ -41,7 +37,7 @@ final class DurabilityTracker {
         return durableCount;
     }
 
-    /** The first {@code count} records are on disk. */
+    /** Marks the first {@code count} records as on disk. */
     void markDurable(long count) {
         if (count > appendedCount) {
             throw new IllegalStateException(count + " records on disk of " + appendedCount);
@@ -49,7 +45,7 @@ final class DurabilityTracker {
         durableCount = Math.max(durableCount, count);
     }
 
-    /** The last event on disk, with everything before it. @param lastApplied the last event that was applied */
+    /** Returns the last event up to which everything is on disk, given the last applied event. */
     MessageId durableEnd(MessageId lastApplied) {
         if (durableCount == appendedCount) {
             return lastApplied;

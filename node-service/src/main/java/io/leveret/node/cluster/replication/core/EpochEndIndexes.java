@@ -8,8 +8,8 @@ import io.leveret.node.broker.message.RecordWriter;
 import java.util.Arrays;
 
 /**
- * Per epoch, the index of the last event applied. A replica applies the events of an epoch without gaps, so this says
- * which events it has seen. Epochs come in ascending order; there is one entry for each epoch that had events.
+ * The index of the last applied event in each epoch. A replica applies an epoch's events without gaps, so this
+ * identifies all events that it has seen. There is one entry per epoch that had events, in ascending order.
  */
 public final class EpochEndIndexes {
     private long[] pairs = new long[4];
@@ -22,7 +22,7 @@ public final class EpochEndIndexes {
         return other;
     }
 
-    /** An event was applied. */
+    /** Records an applied event. */
     void set(long epoch, long index) {
         if (count > 0 && pairs[2 * count - 2] == epoch) {
             pairs[2 * count - 1] = index;
@@ -39,12 +39,12 @@ public final class EpochEndIndexes {
         count++;
     }
 
-    /** The last event, or {@link MessageId#ZERO}. */
+    /** Returns the last event, or {@link MessageId#ZERO}. */
     MessageId last() {
         return count == 0 ? MessageId.ZERO : new MessageId(pairs[2 * count - 2], pairs[2 * count - 1]);
     }
 
-    /** The last index of an epoch, or 0. */
+    /** Returns the last index of an epoch, or 0. */
     long lastIndex(long epoch) {
         for (int i = count - 1; i >= 0; i--) {
             if (pairs[2 * i] == epoch) {
@@ -54,7 +54,7 @@ public final class EpochEndIndexes {
         return 0;
     }
 
-    /** The ids of all events up to these ends. */
+    /** Returns the ids of all applied events. */
     IdRangeSet ids() {
         IdRangeSet ids = new IdRangeSet();
         for (int i = 0; i < count; i++) {
@@ -63,12 +63,12 @@ public final class EpochEndIndexes {
         return ids;
     }
 
-    /** Whether the event was applied here. */
+    /** Returns whether the event has been applied. */
     boolean contains(MessageId id) {
         return id.index() <= lastIndex(id.epoch());
     }
 
-    /** Nothing after the point was applied. */
+    /** Discards everything after the given event. */
     void truncate(MessageId lastRetained) {
         while (count > 0 && pairs[2 * count - 2] > lastRetained.epoch()) {
             count--;

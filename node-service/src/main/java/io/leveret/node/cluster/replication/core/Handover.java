@@ -4,22 +4,22 @@ import io.leveret.node.broker.message.IdRangeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new leader learns from the one before it. After a planned move it is what that leader announced in its last
- * {@link ReplicaRecord.MoveAnnounced}. In any other case nothing is known.
+ * The information that a new leader inherits from its predecessor. After a planned move, it comes from the last
+ * {@link ReplicaRecord.MoveAnnounced}. Otherwise nothing is known.
  *
- * @param plannedSinceEpoch the first epoch from which each leader gave way to the next in a planned move, up to the new one;
- *     the new epoch itself if the last leader was lost
- * @param isSyncRequested whether the last leader was asked to synchronise its mirrors, and had not done it
- * @param delivered the messages in the queue that earlier leaders have delivered; null: perhaps all
+ * @param plannedSinceEpoch the first epoch since which every change of leader was a planned move; the new epoch if the
+ *     last leader was lost
+ * @param isSyncRequested whether the last leader had an unfinished request to synchronise its mirrors
+ * @param delivered the queued messages that earlier leaders have delivered, or null if any may have been
  */
 public record Handover(
         long plannedSinceEpoch,
         boolean isSyncRequested,
         @Nullable IdRangeSet delivered) {
     /**
-     * Reads it from the replica that is about to lead.
+     * Derives the handover from the state of the replica that is about to lead.
      *
-     * @param placement metadata in which it leads a new epoch
+     * @param placement the placement in which that replica leads a new epoch
      */
     public static Handover of(ReplicaState state, ReplicaSet placement) {
         ReplicaRecord.MoveAnnounced announcement = state.lastMove();

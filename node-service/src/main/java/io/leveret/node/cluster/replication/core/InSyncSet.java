@@ -13,29 +13,25 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which replicas a commit waits for: those that metadata records as in sync, those whose join was proposed, and the
- * leader itself. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
+ * Tracks the replicas that a commit waits for: the leader, the replicas that the metadata records as in sync, and those
+ * with a pending join. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
  */
 final class InSyncSet {
-    /** Lateness is measured in steps: so many within the mirror deadline. */
+    /** How often the end of the log is sampled per mirror deadline, in order to detect late mirrors. */
     private static final int SAMPLES_PER_DEADLINE = 8;
 
     private final int localNode;
     private final ProtocolRules rules;
     private final Map<Integer, MirrorSession> sessions = new HashMap<>();
-    /** The joins whose outcome is unknown, by node. */
+    /** Proposed joins whose outcome is not known yet, by node. */
     private final Map<Integer, PendingJoin> pendingJoins = new HashMap<>();
-    /** For each needed node without a session: since when. */
+    /** The time since which each needed node has been without a session. */
     private final Map<Integer, Long> absentSince = new HashMap<>();
-    /**
-     * For each needed node that has not caught up since a session began: since when. A new session does not reset it.
-     */
+    /** The time since which each needed node has failed to catch up. A new session does not reset it. */
     private final Map<Integer, Long> behindSince = new HashMap<>();
-    /**
-     * The last event of the log at earlier times. An unanswered event before a sample is at least as old as the sample.
-     */
+    /** Past ends of the log. An unacknowledged event before a sample is at least as old as that sample. */
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    /** Used only without {@link ProtocolRule#SHRINK_COUNTS_WHEN_APPLIED}: nodes whose shrink was proposed. */
+    /** Nodes whose shrink was proposed. Only used if {@link ProtocolRule#SHRINK_COUNTS_WHEN_APPLIED} is disabled. */
     private final Set<Integer> assumedRemoved = new HashSet<>();
 
     private ReplicaSet placement;
@@ -55,10 +51,7 @@ final class InSyncSet {
         return placement;
     }
 
-    /**
-     * Takes newer metadata. It ends the sessions of earlier boots and generations, and settles the outcome of older
-     * joins.
-     */
+    /** Applies a newer placement. Closes sessions of earlier boots and generations, and resolves older joins. */
     void updatePlacement(ReplicaSet newPlacement) {
         placement = newPlacement;
         pendingJoins.values().removeIf(join -> join.version() < newPlacement.version());
@@ -82,7 +75,7 @@ final class InSyncSet {
         return Collections.unmodifiableCollection(sessions.values());
     }
 
-    /** The sessions that get events. The list never changes: a change makes a new one. */
+    /** Returns an immutable snapshot of the sessions that receive events. */
     List<MirrorSession> streamingSessions() {
         return streamingSessions;
     }
@@ -104,7 +97,7 @@ final class InSyncSet {
                 sessions.values().stream().filter(MirrorSession::isStreaming).toList();
     }
 
-    /** Whether a commit waits for the node. */
+    /** Returns whether a commit waits for the node. */
     boolean isNeeded(int node) {
         return node == localNode
                 || (placement.isInSync(node) && !assumedRemoved.contains(node))
@@ -115,7 +108,7 @@ final class InSyncSet {
         return pendingJoins.containsKey(node);
     }
 
-    /** Whether a Hello of the node is to be adopted. */
+    /** Returns whether the node is adopted on a Hello, rather than compared and backfilled. */
     boolean shouldAdopt(int node) {
         return placement.isInSync(node)
                 || (isPendingJoin(node) && rules.isEnabled(ProtocolRule.PENDING_JOIN_IS_ADOPTED));
@@ -125,17 +118,17 @@ final class InSyncSet {
         pendingJoins.put(session.node(), new PendingJoin(session, placement.version()));
     }
 
-    /** Shows the joins whose outcome is unknown. To propose them again does no harm. */
+    /** Visits the joins whose outcome is not known yet. Proposing them again is harmless. */
     void forEachPendingJoin(BiConsumer<MirrorSession, Long> visitor) {
         pendingJoins.values().forEach(join -> visitor.accept(join.session(), join.version()));
     }
 
-    /** The last event that all needed replicas have received. @param leaderPosition the leader's */
+    /** Returns the last event that all needed replicas have received, given the leader's last event. */
     MessageId minReceived(MessageId leaderPosition) {
         return minPosition(leaderPosition, false);
     }
 
-    /** The last event that all needed replicas have on disk. @param leaderPosition the leader's */
+    /** Returns the last event that all needed replicas have on disk, given the leader's last durable event. */
     MessageId minDurable(MessageId leaderPosition) {
         return minPosition(leaderPosition, true);
     }
@@ -163,7 +156,7 @@ final class InSyncSet {
         return min;
     }
 
-    /** Notes the last event of the log at this time. */
+    /** Samples the current end of the log. */
     void sample(long now, MessageId end, long deadlineNanos) {
         if (samples.isEmpty() || now - samples.getLast().time() >= deadlineNanos / SAMPLES_PER_DEADLINE) {
             samples.add(new Sample(now, end));
@@ -180,10 +173,10 @@ final class InSyncSet {
     }
 
     /**
-     * Whether a needed mirror has left an event unanswered for longer than the deadline. Without an unanswered event
-     * silence is no fault.
+     * Returns whether a needed mirror has left an event unacknowledged for longer than the deadline. An idle mirror is
+     * never late.
      *
-     * @param hasPendingCommit whether anything waits for a commit
+     * @param hasPendingCommit whether anything is waiting for a commit
      */
     boolean isLate(int node, long now, long deadlineNanos, boolean hasPendingCommit) {
         MirrorSession session = sessions.get(node);
@@ -200,7 +193,7 @@ final class InSyncSet {
             behindSince.remove(node);
             return false;
         }
-        // After a new session the mirror has the whole deadline to catch up.
+        // After starting a new session, the mirror gets the full deadline to catch up.
         return session.hasCaughtUp || now - behindSince.computeIfAbsent(node, key -> now) >= deadlineNanos;
     }
 

@@ -9,11 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which records of a durable queue are journalled. A restart has no use for the others. */
+/** Decides which records of a durable queue are journalled. The others are not needed after a restart. */
 final class JournalRecordFilter {
     private JournalRecordFilter() {}
 
-    /** Whether a record is journalled. */
     static boolean shouldJournal(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             return published.message().isPersistent();
@@ -28,11 +27,11 @@ final class JournalRecordFilter {
     }
 
     /**
-     * Names the publishes of transient messages that an event has settled. They are in no other record. If their
-     * origins may send them again, a restart must remember them. Otherwise the copy would be taken for a new message,
-     * and delivered after its ack.
+     * Collects the publish ids of the transient messages that an event has settled, which no other record contains.
+     * They must survive a restart as long as their origins may resend them. Otherwise a resend would be treated as a
+     * new message, and delivered after its ack.
      *
-     * @return the record to journal before the event; null if there is no such publish
+     * @return the record to journal before the event, or null if there are no such publishes
      */
     static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();
@@ -50,7 +49,7 @@ final class JournalRecordFilter {
             }
         }
         if (!pagedOutIds.isEmpty()) {
-            // Memory was short, and the message left it with its origin. The dedupe tables still have the origin.
+            // These messages were paged out together with their publish ids, but the dedupe tables still have them.
             dedupe.forEachPublish(
                     pagedOutIds,
                     (publishId, id) -> publishes.add(new ReplicaRecord.SettledTransients.Publish(

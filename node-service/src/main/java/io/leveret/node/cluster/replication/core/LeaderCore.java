@@ -16,21 +16,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads one queue in one epoch. It recognises copies of publishes ({@link PublishDeduplicator}), writes the log ({@link
- * LeaderLog}), answers publishes when they are committed, and brings the mirrors up to date ({@link Reconciliation}).
- * See docs/internals/replication.md, "Publish and confirm".
+ * The leader's side of the replication protocol, for one queue and epoch. It detects resent publishes
+ * ({@link PublishDeduplicator}), writes the log ({@link LeaderLog}), confirms publishes once they are committed, and
+ * synchronises the mirrors ({@link Reconciliation}). See docs/internals/replication.md, "Publish and confirm".
  *
  * <pre>
- * start ──► not opened: appends, but commits nothing ──Open applied──► opened: commits ──higher epoch applied──► over
+ * start ──► not opened: appends, but commits nothing ──Open applied──► opened: commits ──higher epoch applied──► ended
  *
  * publish ──► duplicate? ──no──► {@link LeaderOutput#accept} ──► append ──► journal, mirrors
  *                │yes                                               │
- *                └──────────────► waits for a point of the log ◄────┘
- * answers of mirrors, durable ──► {@link #advance()} ──► committed ──► answers to origins
+ *                └──────────────► waits for a log position ◄────────┘
+ * mirror acks, fsyncs ──► {@link #advance()} ──► committed ──► confirms to origins
  * </pre>
  *
- * Owned by the queue's executor. Call {@link #advance()} once after each batch of inputs. Time comes with {@link
- * #tick}. Bounds: one comparison and one backfill for each mirror at a time; the tail as in {@link ReplicaState}.
+ * Owned by the queue's executor. Call {@link #advance()} once after each batch of inputs. Time is supplied through
+ * {@link #tick}. Bounds: one comparison and one backfill per mirror at a time, and the tail as described in
+ * {@link ReplicaState}.
  */
 public final class LeaderCore implements QueueLog {
     private final int localNode;
@@ -52,7 +53,7 @@ public final class LeaderCore implements QueueLog {
     private final Consumer<Event> onCommitted;
 
     private LeaderSettings settings;
-    /** How many replicas must be in sync for a confirm. */
+    /** Minimum number of in-sync replicas for a confirm. */
     private int requiredInSync;
 
     private @Nullable OriginChannel cachedChannel;
@@ -61,8 +62,8 @@ public final class LeaderCore implements QueueLog {
     private boolean isDelayingTransientConfirms;
 
     /**
-     * @param state this node's replica, which this core owns while it leads
-     * @param placement metadata in which this node leads an epoch that the replica has not led before
+     * @param state the local replica's state, which this core owns while it leads
+     * @param placement a placement in which this node leads a new epoch
      */
     public LeaderCore(
             ReplicaState state,
@@ -100,7 +101,7 @@ public final class LeaderCore implements QueueLog {
         state.autoResyncMirrors.update(placement);
     }
 
-    /** Begins the leadership. Call it first, as soon as {@link LeaderOutput#accept} can take messages. */
+    /** Starts leading. Must be called first, as soon as {@link LeaderOutput#accept} is ready for messages. */
     public void start() {
         if (state.end().epoch() >= epoch) {
             throw new IllegalStateException("epoch " + epoch + " was led before: " + state.end());
@@ -128,17 +129,17 @@ public final class LeaderCore implements QueueLog {
         return epoch;
     }
 
-    /** The last event that every needed replica has received. */
+    /** Returns the last event that every needed replica has received. */
     public MessageId committed() {
         return log.committed();
     }
 
-    /** The last event that every needed replica has on disk. */
+    /** Returns the last event that every needed replica has on disk. */
     public MessageId durable() {
         return log.durable();
     }
 
-    /** Whether every event is committed and on every needed disk. Then the leadership can be given away. */
+    /** Returns whether every event is committed and on disk on all needed replicas, as a handover requires. */
     public boolean isQuiescent() {
         return log.committed().equals(state.end()) && log.durable().equals(state.end());
     }
@@ -166,7 +167,7 @@ public final class LeaderCore implements QueueLog {
 
     // ---- origins
 
-    /** Takes a message of an origin on this node or another. */
+    /** Handles a message from a local or remote origin. */
     public void onMessage(OriginMessage.ToLeader message) {
         if (message.epoch() != epoch) {
             output.sendNotLeader(message.channel(), message.epoch(), message.session());
@@ -188,8 +189,8 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * Refuses a message and ends its session, or a later publish of the session could be accepted before this one. The
-     * origin keeps what is unanswered, and tries again.
+     * Rejects a message and ends its session, so that no later publish can be accepted ahead of it. The origin retains
+     * its unconfirmed publishes and retries.
      */
     public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
@@ -274,10 +275,10 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * Whether the acks of these messages may be confirmed. A message that was in this leader's log is settled now, or
-     * was before. Any other id may belong to a publish that was never committed. Its origin sends the publish again,
-     * and the message comes back under another id. The same holds for ids that are known only from another replica or
-     * by a later purge.
+     * Returns whether the acks of these messages may be confirmed. That is safe for ids that were in this leader's log,
+     * which are settled by now. Any other id may belong to an uncommitted publish, which its origin will resend, so
+     * that the message returns under another id. This includes ids that are known only from another replica or from a
+     * later purge.
      */
     private boolean canConfirmAcks(IdRangeSet ids) {
         boolean[] isSafe = {
@@ -313,7 +314,7 @@ public final class LeaderCore implements QueueLog {
         cachedChannel = null;
     }
 
-    /** Closes the channels of nodes that have restarted: their publishes are never sent again. */
+    /** Closes the channels of nodes that have restarted, since their publishes will never be resent. */
     private void closeStaleChannels() {
         channels.keySet().removeIf(this::isFromEarlierBoot);
         cachedChannel = null;
@@ -333,9 +334,9 @@ public final class LeaderCore implements QueueLog {
     // ---- metadata and time
 
     /**
-     * Takes newer metadata of the queue.
+     * Applies a newer placement.
      *
-     * @return false if this leadership is over; then the core must not be used any more
+     * @return false if this leadership has ended, in which case the core must no longer be used
      */
     public boolean updatePlacement(ReplicaSet newPlacement) {
         state.autoResyncMirrors.update(newPlacement);
@@ -351,17 +352,17 @@ public final class LeaderCore implements QueueLog {
         return true;
     }
 
-    /** While the vhost has a copy in another cluster, a purge says nothing about unknown ids. */
+    /** Sets the check for replication to another cluster, during which a purge leaves unknown ids unknown. */
     public void setReplicatedCheck(BooleanSupplier isReplicated) {
         log.setReplicatedCheck(isReplicated);
     }
 
-    /** Settles a message that no replica can read. A passive cluster sets its copy aside. */
+    /** Settles a message that no replica can read. A passive cluster sets its own copy aside. */
     public void dropCorrupt(MessageId id) {
         log.dropCorrupt(id);
     }
 
-    /** Takes the settings of a changed policy or configuration. */
+    /** Applies new settings after a change of the policy or configuration. */
     public void configure(LeaderSettings newSettings) {
         reconciliation.configure(newSettings);
         settings = newSettings;
@@ -369,8 +370,8 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * The majority of a quorum queue grows with the cluster, but only as its new replicas come into sync. Otherwise it would
-     * refuse publishes while they copy its backlog.
+     * Updates the required number of in-sync replicas. A quorum queue's majority only grows as new replicas come into
+     * sync, or the queue would reject publishes while they copy its backlog.
      */
     private void updateRequiredInSync() {
         int reachedCount = Math.max(requiredInSync, inSync.placement().inSyncCount());
@@ -378,7 +379,7 @@ public final class LeaderCore implements QueueLog {
         awaitedJoins.update(requiredInSync);
     }
 
-    /** Proposes what is due, and looks for late mirrors. Call it about ten times within the mirror deadline. */
+    /** Makes pending proposals and checks for late mirrors. Call about ten times per mirror deadline. */
     public void tick(long nowNanos) {
         ReplicaSet placement = inSync.placement();
         if (!placement.isOpened()) {
@@ -401,7 +402,7 @@ public final class LeaderCore implements QueueLog {
         advance();
     }
 
-    /** The configured deadline, or longer while a very large message is on its way to a mirror's node. */
+    /** Returns the configured deadline, extended while a very large message is in transit to a mirror's node. */
     public long mirrorDeadlineNanos() {
         long deadline = settings.mirrorDeadlineNanos();
         for (MirrorSession session : inSync.streamingSessions()) {
@@ -410,7 +411,7 @@ public final class LeaderCore implements QueueLog {
         return deadline;
     }
 
-    /** Proposes that a late mirror leaves the in-sync set, if it is in it. */
+    /** Proposes to remove a late mirror from the in-sync set, if it is still in it. */
     public void proposeShrink(int node) {
         if (node != localNode && inSync.placement().isInSync(node)) {
             proposals.proposeShrink(node, epoch);
@@ -418,7 +419,7 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /** From now on lagging mirrors are evicted before their deadline. */
+    /** Enables the eviction of lagging mirrors before their deadline. */
     public void enableEviction(MirrorEviction eviction) {
         MirrorLagDetector detector = new MirrorLagDetector(inSync, eviction);
         lagDetector = detector;
@@ -430,12 +431,15 @@ public final class LeaderCore implements QueueLog {
         return MirroringPolicy.keptByEviction(settings.minInSync());
     }
 
-    /** Whether something waits for a commit, and a mirror could be spared. Then {@link #checkLag} is due. */
+    /** Returns whether {@link #checkLag} is needed: a commit is pending, and a mirror could be evicted. */
     public boolean needsLagCheck() {
         return lagDetector != null && hasPendingCommit() && inSync.placement().inSyncCount() > minInSyncAfterEviction();
     }
 
-    /** Compares the mirrors with each other. Call it every {@link MirrorEviction#checkIntervalNanos} while {@link #needsLagCheck}. */
+    /**
+     * Checks for lagging mirrors. Call every {@link MirrorEviction#checkIntervalNanos} while {@link #needsLagCheck} is
+     * true.
+     */
     public void checkLag() {
         if (lagDetector != null && needsLagCheck()) {
             lagDetector.check(
@@ -449,7 +453,7 @@ public final class LeaderCore implements QueueLog {
         return state.tailSize() > 0 || !awaitingFsync.isEmpty() || !awaitingReceipt.isEmpty();
     }
 
-    /** Whether nothing waits for a commit, a mirror or the metadata, so that a tick has nothing urgent to do. */
+    /** Returns whether nothing is waiting for a commit, a mirror or the metadata, so that ticks are not urgent. */
     public boolean isIdle() {
         ReplicaSet placement = inSync.placement();
         return placement.isOpened()
@@ -459,11 +463,11 @@ public final class LeaderCore implements QueueLog {
     }
 
     /**
-     * Announces a planned move, or takes the announcement back.
+     * Announces a planned move, or cancels the announcement.
      *
-     * @param isStart false: takes it back
-     * @param delivered the messages in the queue that were delivered
-     * @return the event
+     * @param isStart false to cancel
+     * @param delivered the queued messages that have been delivered
+     * @return the id of the appended event
      */
     MessageId announceMove(boolean isStart, IdRangeSet delivered) {
         MessageId id = log.nextId();
@@ -472,12 +476,12 @@ public final class LeaderCore implements QueueLog {
         return id;
     }
 
-    /** Refuses new publishes, or takes them again. Their origins keep what is refused. */
+    /** Stops or resumes accepting publishes. Origins retain and resend the refused ones. */
     public void setRefusingPublishes(boolean refusing) {
         isRefusingPublishes = refusing;
     }
 
-    /** Holds back the answers that do not wait for the disk, which slows their publishers down. */
+    /** Delays the confirms that do not wait for an fsync, in order to throttle their publishers. */
     public void setDelayTransientConfirms(boolean delay) {
         isDelayingTransientConfirms = delay;
     }
@@ -488,21 +492,21 @@ public final class LeaderCore implements QueueLog {
 
     // ---- mirrors
 
-    /** Takes a message of a mirror. */
+    /** Handles a message from a mirror. */
     public void onMessage(int node, ReplicaMessage.ToLeader message) {
         if (message.epoch() == epoch) {
             reconciliation.onMessage(node, message);
         }
     }
 
-    /** The connection to a mirror ended, and its session with it. */
+    /** Closes a mirror's session when its link closes. */
     public void onDisconnected(int node) {
         if (rules.isEnabled(ProtocolRule.SESSION_ENDS_WITH_CONNECTION)) {
             inSync.close(node);
         }
     }
 
-    /** Ends a session whose mirror leaves too much unanswered. The mirror asks for another one when it has caught up. */
+    /** Ends the session of a mirror with too many unacknowledged events. It starts a new one once it has caught up. */
     public void endSession(MirrorSession session) {
         if (inSync.session(session.node()) == session) {
             inSync.close(session.node());
@@ -510,17 +514,17 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /** Takes the result of {@link LeaderOutput#readForBackfill}: the messages that could be read, in any order. */
+    /** Called with the result of {@link LeaderOutput#readForBackfill}: the readable messages, in any order. */
     public void onBodiesRead(MirrorSession session, List<MessageCopy> copies) {
         reconciliation.onBodiesRead(session, copies);
     }
 
-    /** Withdraws a {@link LeaderOutput#readForBackfill} that had to wait, and chooses its messages again. */
+    /** Abandons a {@link LeaderOutput#readForBackfill} that had to wait, and selects its messages again. */
     public void resumeBackfill(MirrorSession session) {
         reconciliation.resumeBackfill(session);
     }
 
-    /** sync_queue: sends mirrors the messages that they lack. */
+    /** Implements sync_queue: starts sending mirrors the messages that they lack. */
     public void synchronise() {
         if (lagDetector != null) {
             lagDetector.endBackoffs();
@@ -528,28 +532,26 @@ public final class LeaderCore implements QueueLog {
         reconciliation.setSynchronising(true);
     }
 
-    /** cancel_sync_queue: stops sending. Mirrors keep the messages that they have got. */
+    /** Implements cancel_sync_queue. Mirrors keep the messages that they have already received. */
     public void cancelSynchronise() {
         state.autoResyncMirrors.clear();
         reconciliation.setSynchronising(false);
     }
 
-    /** The mirrors that have a session. */
     public Collection<MirrorSession> sessions() {
         return inSync.sessions();
     }
 
-    /** The mirror's session, or null. */
     public @Nullable MirrorSession session(int node) {
         return inSync.session(node);
     }
 
-    /** Whether a commit waits for the replica on this node. */
+    /** Returns whether a commit waits for the replica on the given node. */
     public boolean isNeeded(int node) {
         return inSync.isNeeded(node);
     }
 
-    /** Whether the queue stores every message, whatever its delivery mode. */
+    /** Returns whether this is a quorum queue, which persists every message regardless of its delivery mode. */
     public boolean isQuorum() {
         return settings.isQuorum();
     }
@@ -560,7 +562,7 @@ public final class LeaderCore implements QueueLog {
 
     // ---- commit
 
-    /** Finds out how far the log is committed, and answers the publishes that waited for it. */
+    /** Advances the commit point, and responds to the publishes that were waiting for it. */
     public void advance() {
         ReplicaSet placement = inSync.placement();
         if (placement.epoch() != epoch || (!placement.isOpened() && rules.isEnabled(ProtocolRule.COMMIT_NEEDS_OPEN))) {
@@ -568,7 +570,7 @@ public final class LeaderCore implements QueueLog {
         }
         boolean hasAdvanced = log.advance(onCommitted);
         boolean hasEnoughInSync = placement.inSyncCount() >= requiredInSync;
-        // A back-off must not cause nacks.
+        // An eviction backoff must not cause nacks.
         boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
         if (!isJoinAwaited && (!awaitingReceipt.isEmpty() || !awaitingFsync.isEmpty())) {
             if (!isDelayingTransientConfirms) {

@@ -10,10 +10,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The log of one leadership. It numbers the events of the epoch, applies them to the leader's replica, and sends them
- * to the journal and to every mirror with a session. It also knows how far the events are committed.
+ * The leader's log for one epoch. Assigns ids to events, applies them to the leader's replica, and sends them to the
+ * journal and to every mirror with a session. Also tracks the commit point.
  *
- * <p>Owned by the queue's executor. Bound: as {@link ReplicaState}, which holds the events.
+ * <p>Owned by the queue's executor. Bound: see {@link ReplicaState}, which holds the events.
  */
 public final class LeaderLog implements QueueLog {
     private final long epoch;
@@ -27,7 +27,7 @@ public final class LeaderLog implements QueueLog {
     private MessageId committed = MessageId.ZERO;
     private MessageId durable = MessageId.ZERO;
 
-    /** @param state this node's replica, which has no event of the epoch */
+    /** @param state the local replica's state, which must have no events of this epoch yet */
     LeaderLog(ReplicaState state, InSyncSet inSync, LeaderOutput output, ProtocolRules rules) {
         this.epoch = inSync.placement().epoch();
         this.state = state;
@@ -43,17 +43,16 @@ public final class LeaderLog implements QueueLog {
         return epoch;
     }
 
-    /** The leader's replica. */
     public ReplicaState state() {
         return state;
     }
 
-    /** The last event that every needed replica has received. */
+    /** Returns the last event that every needed replica has received. */
     public MessageId committed() {
         return committed;
     }
 
-    /** The last event that every needed replica has on disk. */
+    /** Returns the last event that every needed replica has on disk. */
     public MessageId durable() {
         return durable;
     }
@@ -64,7 +63,7 @@ public final class LeaderLog implements QueueLog {
         if (event instanceof QueueEvent.Purged purged) {
             IdRangeSet excludedIds = state.liveIds(MessageId.ZERO, id).minus(purged.ids());
             if (isReplicated.getAsBoolean()) {
-                // Another cluster may have the only copies of these.
+                // Leave unknown ids unknown, because another cluster may have the only copies of those messages.
                 excludedIds.addAll(IdRangeSet.range(MessageId.ZERO, new MessageId(epoch, 0))
                         .minus(state.knownIds()));
             }
@@ -75,12 +74,12 @@ public final class LeaderLog implements QueueLog {
         return id;
     }
 
-    /** The id of the next event. Each id must be {@link #appendEvent} before the next one is taken. */
+    /** Allocates the next event id. Each id must be passed to {@link #appendEvent} before the next one is allocated. */
     public MessageId nextId() {
         return new MessageId(epoch, ++lastIndex);
     }
 
-    /** Adds an event with the id that {@link #nextId} gave. */
+    /** Appends an event whose id came from {@link #nextId}. */
     public void appendEvent(Event event) {
         MessageId previousEnd = state.end();
         state.apply(event);
@@ -102,24 +101,23 @@ public final class LeaderLog implements QueueLog {
         applyRemoteSettlements(IdRangeSet.of(id));
     }
 
-    /** The messages that this leader has lost so. */
+    /** Returns the ids of the messages that this leader has dropped as corrupt. */
     public IdRangeSet corruptIds() {
         return corruptIds;
     }
 
-    /** Shows each further event, once it is applied. */
+    /** Sets a listener that is called after each event is applied. */
     public void setEventListener(Consumer<TailEvent> listener) {
         eventListener = listener;
     }
 
-    /** The metadata of the queue. */
     public ReplicaSet placement() {
         return inSync.placement();
     }
 
     /**
-     * The abandoned replicas that have yet to bring their messages. A replica stays abandoned after that until it is
-     * synchronised, which may wait for an operator.
+     * Returns the abandoned replicas whose messages have not been merged yet. A merged replica stays abandoned until it
+     * is synchronised, which may require an operator.
      */
     public List<ReplicaSet.Replica> unmergedReplicas() {
         return placement().replicas().stream()
@@ -129,21 +127,21 @@ public final class LeaderLog implements QueueLog {
                 .toList();
     }
 
-    /** Settles messages that another replica knows to be settled. */
+    /** Settles messages that were already settled on another replica. */
     void applyRemoteSettlements(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.SETTLED_ELSEWHERE));
     }
 
-    /** Settles ids whose publishes are here under other ids. */
+    /** Settles ids whose publishes this replica has under other ids. */
     void settleDuplicates(IdRangeSet ids) {
         append(new QueueEvent.Settled(ids, QueueEvent.Reason.DUPLICATE));
     }
 
     /**
-     * Looks how far the needed replicas are.
+     * Advances the commit point and the durable point from the positions of the needed replicas.
      *
-     * @param onCommitted gets each event that became committed
-     * @return whether any did
+     * @param onCommitted called for each newly committed event
+     * @return whether the commit point advanced
      */
     boolean advance(Consumer<Event> onCommitted) {
         MessageId received = inSync.minReceived(state.end());

@@ -9,39 +9,39 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link LeaderCore} asks of the node around it. All methods are called on the queue's executor and must not
- * block.
+ * The side effects that a {@link LeaderCore} delegates to its node. All methods are called on the queue's executor and
+ * must not block.
  */
 public interface LeaderOutput extends ReplicaOutput {
     /**
-     * Sends an event to mirrors, behind everything that was sent to them before. Events may be gathered until the end
-     * of the batch. They travel as {@link ReplicaMessage.Events} of the session, with the value that {@link
-     * LeaderCore#committed()} has when they leave.
+     * Sends an event to mirrors, after everything that was sent to them earlier. Events may be buffered until the end
+     * of the batch. They are sent as {@link ReplicaMessage.Events}, together with the value of
+     * {@link LeaderCore#committed()} at that time.
      */
     void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions);
 
-    /** {@link LeaderCore#committed()} has grown. Tell the mirrors soon, with the next events or without any. */
+    /** Called when the commit point advances. It must be sent to the mirrors soon, with or without events. */
     void onCommitted(List<MirrorSession> sessions);
 
     /**
-     * Reads messages of the queue for a mirror, in this order, and gives them to {@link LeaderCore#onBodiesRead} once, in
-     * this call or later. If the read must wait, it may call {@link LeaderCore#resumeBackfill} instead.
+     * Reads messages for a mirror in the given order, and passes them to {@link LeaderCore#onBodiesRead} exactly once,
+     * synchronously or asynchronously. If the read must wait, it may call {@link LeaderCore#resumeBackfill} instead.
      */
     void readForBackfill(MirrorSession session, List<LiveMessage> messages);
 
     /**
-     * Adds a message that is not a copy to the queue: checks the queue's limits, then calls {@link LeaderCore#append}.
+     * Enqueues a new message. Checks the queue's limits, then calls {@link LeaderCore#append}.
      *
-     * @param floor the lowest unanswered number of the channel
+     * @param floor the channel's lowest unconfirmed publish number
      * @param isResent whether an earlier leader may have delivered the message
-     * @return the id of the message; null if the queue refuses it
+     * @return the message id, or null if the queue rejects the message
      */
     @Nullable
     MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent);
 
     /**
-     * Settles the messages that a transaction has acked, as far as they are in the queue. When this returns, {@link
-     * LeaderCore#append} was called for them, and for everything that was settled before.
+     * Settles those messages acked by a transaction that are still in the queue. On return, {@link LeaderCore#append}
+     * has been called for them and for all earlier settlements.
      */
     void settle(IdRangeSet ids);
 
@@ -50,15 +50,15 @@ public interface LeaderOutput extends ReplicaOutput {
         return 0;
     }
 
-    /** Whether a queue with this incarnation existed and was deleted. */
+    /** Returns whether a queue with this incarnation existed and has been deleted. */
     boolean isDeleted(long otherIncarnation);
 
-    /** An older message is back in the queue, and ready for delivery. */
+    /** Called when a merge has put an older message back into the queue, ready for delivery. */
     void onMerged(MessageId id);
 
-    /** Confirms or refuses the publishes from..to of a channel, except those that were answered before. */
+    /** Confirms or nacks a range of a channel's publishes, except those that already have a result. */
     void sendResult(ChannelKey channel, long from, long to, boolean isConfirmed);
 
-    /** Refuses a session. The origin must open a new one. */
+    /** Rejects a session, so that the origin must open a new one. */
     void sendNotLeader(ChannelKey channel, long epoch, long session);
 }

@@ -1,14 +1,15 @@
 package io.leveret.node.cluster.replication.core;
 
 /**
- * How one queue is replicated, as its policy and the configuration say.
+ * The replication settings of one queue, derived from its policy and the node's configuration.
  *
- * @param minInSync ha-min-in-sync: publishes are refused while fewer replicas are in sync; 1 turns this off
- * @param isQuorum whether it is a quorum queue: it stores every message, and {@code minInSync} is its majority
+ * @param minInSync ha-min-in-sync: publishes are rejected while fewer replicas are in sync; 1 disables the check
+ * @param isQuorum whether this is a quorum queue, which persists every message and uses its majority as
+ *     {@code minInSync}
  * @param isSyncAutomatic whether ha-sync-mode is automatic
- * @param syncBatchMessages ha-sync-batch-size: the most messages in one backfill
- * @param syncBatchBytes the most bytes of messages in one backfill, except for a single larger message
- * @param mirrorDeadlineNanos how long a member of the in-sync set may leave an event unanswered
+ * @param syncBatchMessages ha-sync-batch-size: the maximum number of messages per backfill
+ * @param syncBatchBytes the maximum size of a backfill, which a single message may exceed
+ * @param mirrorDeadlineNanos how long an in-sync replica may take to acknowledge an event
  */
 public record LeaderSettings(
         int minInSync,
@@ -17,6 +18,6 @@ public record LeaderSettings(
         int syncBatchMessages,
         long syncBatchBytes,
         long mirrorDeadlineNanos) {
-    /** RabbitMQ's defaults where it has any. */
+    /** The defaults, which match RabbitMQ's where it has an equivalent setting. */
     public static final LeaderSettings DEFAULT = new LeaderSettings(1, false, false, 4096, 1 << 20, 5_000_000_000L);
 }

@@ -8,14 +8,14 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The leader takes over messages that a lossy promotion left on an abandoned replica. See
- * docs/internals/replication.md, "Merge back after a lossy promotion". Owned by the queue's executor. Bound: for each
- * abandoned replica one range of ids at a time.
+ * Merges the messages that a lossy promotion left on an abandoned replica back into the leader. See
+ * docs/internals/replication.md, "Merge back after a lossy promotion". Owned by the queue's executor. Bound: one range
+ * of ids at a time per abandoned replica.
  */
 final class MergeBack {
-    /** The most runs of ids in one request, and the most messages in its answer. */
+    /** Maximum number of id ranges in a merge request, and of messages in its response. */
     static final int MAX_BATCH_SIZE = 256;
-    /** The most bytes of bodies that a replica sends at once, but for a single larger message. */
+    /** Size at which a merge response is full. Its last message may exceed the limit. */
     static final long MAX_BATCH_BYTES = 1 << 20;
 
     private final LeaderLog log;
@@ -33,10 +33,10 @@ final class MergeBack {
     }
 
     /**
-     * The replica shows a range of its ids. What is settled there is settled here, too; what is live there and unknown
-     * here is asked for.
+     * Handles the replica's report on a range of ids. Settles the ids that are settled on the replica, and requests the
+     * messages that are live on it but unknown to the leader.
      *
-     * @return whether that was the last range, and nothing is wanted of it
+     * @return whether the merge is complete
      */
     boolean onRangeReport(MirrorSession session, ReplicaMessage.Held report) {
         IdRangeSet settledRemotely = report.known().minus(report.live()).within(report.from(), report.to());
@@ -61,8 +61,8 @@ final class MergeBack {
     }
 
     /**
-     * The ids that may be settled here because another replica knows them to be settled. Messages that are out for
-     * delivery stay, and so do messages of this epoch, which the other replica cannot know.
+     * Returns the ids that may be settled on behalf of another replica. Excludes messages that are out for delivery,
+     * and messages of this epoch, which the other replica cannot have seen.
      */
     private IdRangeSet filterReady(IdRangeSet ids) {
         IdRangeSet readyIds = new IdRangeSet();
@@ -77,9 +77,9 @@ final class MergeBack {
         return readyIds;
     }
 
-    /** Asks for the next messages, or for the next range. @return whether there is neither */
+    /** Requests the next messages, or the next range. Returns true if there is nothing left to request. */
     private boolean requestNext(MirrorSession session) {
-        // A run may name a million ids. The replica brings as many messages as one answer may have.
+        // One range may cover a million ids, so the replica returns only as many as fit into a response.
         IdRangeSet nextIds = session.idsToMerge.slice(0, MAX_BATCH_SIZE);
         boolean isComplete = nextIds.isEmpty() && session.mergeRangeEnd.compareTo(session.compareUpTo) >= 0;
         if (!isComplete) {
@@ -91,9 +91,9 @@ final class MergeBack {
     }
 
     /**
-     * Takes over messages that were asked for. Of a publish that is here under another id, only the id is noted.
+     * Merges the requested messages. If the leader has a publish under another id, only the id is recorded.
      *
-     * @return whether nothing more is wanted of the replica
+     * @return whether the merge is complete
      */
     boolean merge(MirrorSession session, ReplicaMessage.MergeResponse response) {
         IdRangeSet duplicates = new IdRangeSet();

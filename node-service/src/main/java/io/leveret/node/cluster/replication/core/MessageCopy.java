@@ -7,11 +7,11 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of a queue with all that belongs to it, on its way from one replica to another.
+ * A queued message and its metadata, as transferred between replicas.
  *
- * @param publishId the publish that brought it; null if no copy of that can come
- * @param priority 0..255
- * @param expiresAtMillis wall-clock deadline, or {@link LiveMessage#NEVER}
+ * @param publishId the id of its publish, or null if that publish cannot be resent
+ * @param priority 0 to 255
+ * @param expiresAtMillis the wall-clock expiry time, or {@link LiveMessage#NEVER}
  */
 public record MessageCopy(
         MessageId id,
@@ -21,7 +21,7 @@ public record MessageCopy(
         int priority,
         long expiresAtMillis) {
 
-    /** The copy of a message that is in memory. */
+    /** Creates a copy of an in-memory message. */
     static MessageCopy of(LiveMessage entry, Message message) {
         return new MessageCopy(
                 entry.id(),
@@ -32,14 +32,14 @@ public record MessageCopy(
                 entry.expiresAtMillis());
     }
 
-    /** The same message with this body, and without its origin. */
+    /** Returns the same message with the given body and without its publish id. */
     public MessageCopy withBody(byte[] body) {
         Message newMessage =
                 new Message(message.exchange(), message.routingKey(), message.header(), body, message.isPersistent());
         return new MessageCopy(id, newMessage, null, isRedelivered, priority, expiresAtMillis);
     }
 
-    /** The entry of the message in the state of a queue. @param markRedelivered marks it as redelivered */
+    /** Converts this copy to a queue entry, optionally flagging it as redelivered. */
     public LiveMessage toEntry(boolean markRedelivered) {
         int flags = (message.isPersistent() ? LiveMessage.PERSISTENT : 0)
                 | (isRedelivered || markRedelivered ? LiveMessage.REDELIVERED : 0)

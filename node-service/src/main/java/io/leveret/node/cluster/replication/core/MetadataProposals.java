@@ -1,27 +1,27 @@
 package io.leveret.node.cluster.replication.core;
 
 /**
- * What a leader proposes to the metadata of the cluster: see docs/internals/replication.md, "Metadata commands". Called
- * on the queue's executor; nothing here waits. The outcome comes as a new {@link ReplicaSet}. Without one the leader
- * proposes again.
+ * The metadata changes that a leader can propose. See docs/internals/replication.md, "Metadata commands". Methods are
+ * called on the queue's executor and do not block. The outcome arrives as a new {@link ReplicaSet}; until it does, the
+ * leader repeats the proposal.
  */
 public interface MetadataProposals {
-    /** This leader may commit. */
+    /** Proposes to open the epoch, which allows this leader to commit. */
     void proposeOpen(long epoch);
 
     /**
-     * The mirror of this session is complete and joins the in-sync set.
+     * Proposes to add a fully synchronised mirror to the in-sync set.
      *
-     * @param version the version of the placement in which it was complete
+     * @param version the placement version at which the mirror was found to be synchronised
      */
     void proposeJoin(MirrorSession session, long epoch, long version);
 
-    /** The mirror on this node leaves the in-sync set. */
+    /** Proposes to remove the mirror on the given node from the in-sync set. */
     void proposeShrink(int node, long epoch);
 
-    /** The mirror on this node takes over in a planned move. */
+    /** Proposes a planned move of the leadership to the mirror on the given node. */
     void proposeMove(int node, long epoch, long version);
 
-    /** The replica on this node has nothing more that the leader lacks: it is no longer abandoned. */
+    /** Proposes to clear a replica's abandoned flag, because the leader has merged all its messages. */
     void proposeMergeDone(int node, long epoch, long version);
 }

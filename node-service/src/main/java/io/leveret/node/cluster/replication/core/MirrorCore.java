@@ -14,20 +14,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the leader of one queue, until this node leads it or stops. See docs/internals/replication.md, "Adopt and
- * truncate" and the sections after it.
+ * The mirror's side of the replication protocol for one queue. See docs/internals/replication.md, "Adopt and truncate"
+ * and the sections after it.
  *
  * <pre>
- * alone ──leader known──► Hello sent ──Adopt──► in session: truncates, then takes events
- *   ▲                                ──CutBegin──► in session: takes events; is compared by ranges, then backfilled
- *   │                                ──Survey──► shows its ids; brings the messages that are wanted ──CutBegin──►
+ * no session ──leader known──► Hello sent ──Adopt──► in session: truncates, then applies events
+ *   ▲                                     ──CutBegin──► in session: applies events; is compared, then backfilled
+ *   │                                     ──Survey──► reports its ids, sends the requested messages ──CutBegin──►
  *   └──── higher epoch · connection lost ◄── in session
  * </pre>
  *
- * It ignores every epoch below the highest that it has heard of, and undoes events only when the leader says so.
+ * The mirror ignores epochs below the highest one it has seen, and undoes events only on the leader's instruction.
  *
- * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs: it answers the leader.
- * Bounds: it shows one range of ids at a time, and brings at most {@link MergeBack#MAX_BATCH_SIZE} messages at once.
+ * <p>Owned by the queue's executor. Call {@link #flush()} once after each batch of inputs to send the ack. Bounds: one
+ * range of ids at a time, and {@link MergeBack#MAX_BATCH_SIZE} messages per merge response.
  */
 public final class MirrorCore {
     private static final MessageId ZERO_ID = MessageId.ZERO;
@@ -45,9 +45,9 @@ public final class MirrorCore {
 
     private long helloNumber;
 
-    /** After {@link ReplicaMessage.Ended}: how many records must be on disk before the next Hello. Otherwise -1. */
+    /** After {@link ReplicaMessage.Ended}, the record count that must be on disk before the next Hello, or -1. */
     private long recordsBeforeNextHello = -1;
-    /** How many Hellos were sent since the last session, and how many ticks remain until the next Hello. */
+    /** The number of Hellos sent since the last session, and the ticks remaining until the next one. */
     private int helloAttempts;
 
     private int ticksUntilHello = 1;
@@ -58,11 +58,11 @@ public final class MirrorCore {
     private boolean isStreaming;
     private MessageId committed = MessageId.ZERO;
 
-    /** The count of appended records with the one that began the session. */
+    /** The number of appended records, up to and including the one that started the session. */
     private long sessionStartRecordCount;
 
     private long controlCount;
-    /** For each control message of the session that is not on disk: the count of appended records with it. */
+    /** For each control message that is not on disk yet, the number of records appended up to that message. */
     private final ArrayDeque<Long> controlRecordCounts = new ArrayDeque<>();
 
     private long durableControlCount;
@@ -76,9 +76,9 @@ public final class MirrorCore {
 
     /**
      * @param localNode the number of this node
-     * @param boot of this node's process
-     * @param generation of this replica
-     * @param helloNumber the number of the last Hello of this replica in this boot; 0 in a new boot
+     * @param boot the boot number of this node's process
+     * @param generation the generation of this replica
+     * @param helloNumber the number of this replica's last Hello in this boot, or 0
      */
     public MirrorCore(
             int localNode, long boot, long generation, long helloNumber, ReplicaState state, ReplicaOutput output) {
@@ -104,32 +104,29 @@ public final class MirrorCore {
         this.onReleased = output::onReleased;
     }
 
-    /** The highest epoch that this mirror has heard of. */
+    /** Returns the highest epoch that this mirror has seen. */
     public long epoch() {
         return epoch;
     }
 
-    /** The node that this mirror follows, or {@link ReplicaSet#NO_NODE}. */
+    /** Returns the leader's node number, or {@link ReplicaSet#NO_NODE}. */
     public int leader() {
         return leader;
     }
 
-    /** The number of the last Hello. After a leadership in the same boot the next core continues from it. */
+    /** Returns the number of the last Hello, from which the replica's next core in the same boot continues. */
     public long lastHelloNumber() {
         return helloNumber;
     }
 
-    /** Whether the leader's events reach this replica. */
+    /** Returns whether the leader is streaming events to this replica. */
     public boolean isStreaming() {
         return isStreaming;
     }
 
     // ---- metadata, connections, time
 
-    /**
-     * Takes newer metadata of the queue. This node must have a replica in it, with this boot and generation, and must
-     * not lead.
-     */
+    /** Applies a newer placement, which must list this node as a mirror with this boot and generation. */
     public void updatePlacement(ReplicaSet newPlacement) {
         if (newPlacement.epoch() < epoch && rules.isEnabled(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
@@ -146,7 +143,7 @@ public final class MirrorCore {
         }
     }
 
-    /** There is a new connection to this node. */
+    /** Called when a new link to the given node opens. */
     public void onConnected(int node) {
         if (node == leader) {
             isConnected = true;
@@ -165,8 +162,8 @@ public final class MirrorCore {
     }
 
     /**
-     * Sends an unanswered Hello again, after ever longer pauses. Call it regularly. Only the answer to the last Hello
-     * counts, so the mirror must at some time wait longer than an answer takes.
+     * Retries the Hello with exponential backoff. Call regularly. Only the response to the latest Hello is accepted, so
+     * the delay must eventually exceed the response time.
      */
     public void tick() {
         if (session == null && recordsBeforeNextHello < 0 && --ticksUntilHello <= 0) {
@@ -197,9 +194,9 @@ public final class MirrorCore {
                         state.tailIds()));
     }
 
-    // ---- messages of the leader
+    // ---- messages from the leader
 
-    /** Takes a message of the node that leads, or has led. */
+    /** Handles a message from the current or a former leader. */
     public void onMessage(int node, ReplicaMessage.ToMirror message) {
         if (message.epoch() < epoch && rules.isEnabled(ProtocolRule.EPOCHS_ARE_FENCED)) {
             return;
@@ -224,7 +221,7 @@ public final class MirrorCore {
         }
     }
 
-    /** Whether it answers the last Hello. */
+    /** Returns whether the message is a response to the latest Hello. */
     private boolean isResponseToLastHello(int node, ReplicaMessage.ToMirror message) {
         SessionId id = message.session();
         if (!rules.isEnabled(ProtocolRule.HELLO_IS_NUMBERED)) {
@@ -287,14 +284,14 @@ public final class MirrorCore {
         } else if (message instanceof ReplicaMessage.Backfill backfill) {
             handleBackfill(backfill);
         } else if (message instanceof ReplicaMessage.Drop drop) {
-            // They are settled. A transient one was unknown to a restart as long as it was here.
+            // Journal the dropped ids as known. A transient message's id was not journalled while it was live.
             applyCut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));
             countControlMessage();
         } else if (message instanceof ReplicaMessage.MergeRequest request) {
             handleMergeRequest(request);
         } else if (message instanceof ReplicaMessage.Ended) {
             endSession();
-            // Otherwise the leader would send its next window before the disk has taken the last one.
+            // Wait for the fsync, or the leader would send its next window before the last one is on disk.
             recordsBeforeNextHello = state.appendedCount();
         }
     }
@@ -307,7 +304,7 @@ public final class MirrorCore {
             MessageId previousEnd = state.end();
             if (event.id().compareTo(previousEnd) > 0) {
                 if (!isConsecutive(previousEnd, event.id())) {
-                    // The link has lost an event, which it must not do. A new session avoids the gap.
+                    // The link has lost an event, which should never happen. A new session avoids the gap.
                     endSession();
                     return;
                 }
@@ -334,7 +331,7 @@ public final class MirrorCore {
 
     // ---- comparison and backfill
 
-    /** Sends the leader the live and known ids of the next range. */
+    /** Sends the live and known ids of the next range to the leader. */
     private void reportNextRange() {
         if (session == null || compareFrom.compareTo(compareTo) > 0) {
             return;
@@ -345,7 +342,7 @@ public final class MirrorCore {
             liveIds = liveIds.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = liveIds.last();
         }
-        // An id that is known only because of a duplicate was never settled: the duplicate is the message.
+        // An id that is known only as a duplicate was never settled, so it must not be reported as known.
         IdRangeSet known = state.knownIds().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
         known.removeAll(state.dedupeTables().duplicateIds());
@@ -367,7 +364,7 @@ public final class MirrorCore {
     private void applyCut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) {
         ReplicaRecord.Cut cut = new ReplicaRecord.Cut(from, to, idsToDrop, known);
         state.applyCut(cut, onReleased);
-        // The journal must not name ids as known that a restart forgets.
+        // The journal must not record ids as known if they would be unknown after a restart.
         IdRangeSet durableKnownIds = known.minus(state.idsLostOnRestart(from, to));
         state.writeToJournal(new ReplicaRecord.Cut(from, to, idsToDrop, durableKnownIds), state.end(), output);
     }
@@ -422,21 +419,21 @@ public final class MirrorCore {
         output.readForMerge(request.session(), coveredIds, selected);
     }
 
-    /** Takes the result of {@link ReplicaOutput#readForMerge}: the messages that could be read. */
+    /** Called with the result of {@link ReplicaOutput#readForMerge}: the messages that could be read. */
     public void onBodiesRead(SessionId readSession, IdRangeSet coveredIds, List<MessageCopy> copies) {
         if (readSession.equals(session)) {
             output.send(leader, new ReplicaMessage.MergeResponse(epoch, readSession, coveredIds, copies));
         }
     }
 
-    /** The copy of a message that is in memory, for another replica. */
+    /** Creates a copy of an in-memory message for another replica. */
     public static MessageCopy copyOf(LiveMessage entry, Message message) {
         return MessageCopy.of(entry, message);
     }
 
-    // ---- answers
+    // ---- acks
 
-    /** Answers the leader, if anything has changed since the last answer. */
+    /** Sends an ack to the leader if anything has changed since the last one. */
     public void flush() {
         if (recordsBeforeNextHello >= 0 && state.durableCount() >= recordsBeforeNextHello) {
             sendHello();

@@ -9,27 +9,27 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the leaders on this node stop waiting for the mirrors on another, and when these may join again. See
+ * Decides when local leaders stop waiting for the mirrors on another node, and when those mirrors may rejoin. See
  * docs/internals/replication.md, "Eviction".
  *
  * <pre>
- * trusted ──lags too long──► evicted ──sign of life──► held back ──back-off is over──► trusted
+ * healthy ──lags too long──► evicted ──node responds──► backing off ──backoff elapsed──► healthy
  * </pre>
  *
- * Pure. Any thread; a healthy cluster does not take its lock. Bound: one entry for each node.
+ * Deterministic. Thread-safe; the lock is not acquired while the cluster is healthy. Bound: one entry per node.
  */
 public final class MirrorEviction {
 
-    /** Lag is counted in checks. A clock would also count the pauses of this process. */
+    /** Lag is measured in checks, because a clock would also count the pauses of this process. */
     private static final int LAG_LIMIT_CHECKS = 6;
-    /** The first checks pass before the node is probed. */
+    /** Lower than the lag limit, because the first checks elapse before the node is probed. */
     private static final int SILENCE_LIMIT_CHECKS = 4;
-    /** A node that responds gets this multiple of the tolerated lag, and the first back-off is as long. */
+    /** A node that still responds may lag by this multiple of the limit. The initial backoff is equally long. */
     private static final int RESPONSIVE_LAG_FACTOR = 7;
 
     private static final int GRACE_ROUND_TRIPS = 3;
     private static final int MAX_BACKOFF_DOUBLINGS = 5;
-    /** So many of the longest back-offs without an eviction reset the back-off. */
+    /** The backoff is reset after this multiple of the maximum backoff without an eviction. */
     private static final int BACKOFF_RESET_FACTOR = 4;
 
     private final long maxLagNanos;
@@ -37,9 +37,9 @@ public final class MirrorEviction {
     private final LongSupplier clock;
     private final Map<Integer, EvictionState> evictions = new HashMap<>();
 
-    /** For how many checks one mirror has been behind, and in how many of the last ones its node was silent. */
+    /** Counts the checks in which a mirror has lagged, and the most recent ones in which its node was silent. */
     static final class LagState {
-        /** The reads from the other mirrors' nodes at the first check. */
+        /** The read counters of the other mirrors' links at the first check. */
         private final Map<Integer, Long> initialPeerReads = new HashMap<>();
 
         private long readCount;
@@ -47,7 +47,7 @@ public final class MirrorEviction {
         private int laggingChecks;
         private int silentChecks;
 
-        /** The node's backlog time at the first check, before a stall could add to it. */
+        /** The node's backlog time at the first check, before a stall could inflate it. */
         private long initialBacklogNanos = -1;
         /** The peak backlog time. The current one shrinks as the node works, and would cut its allowance short. */
         private long maxBacklogNanos;
@@ -75,23 +75,23 @@ public final class MirrorEviction {
         }
     }
 
-    /** @param maxLagNanos how far a silent mirror may fall behind the other replicas */
+    /** @param maxLagNanos how far an unresponsive mirror may lag behind the other replicas */
     public MirrorEviction(long maxLagNanos, MirrorNodes nodes, LongSupplier clock) {
         this.maxLagNanos = maxLagNanos;
         this.nodes = nodes;
         this.clock = clock;
     }
 
-    /** The interval of {@code LeaderCore.checkLag}. */
+    /** Returns the interval at which {@code LeaderCore.checkLag} must be called. */
     public long checkIntervalNanos() {
         return maxLagNanos / LAG_LIMIT_CHECKS;
     }
 
     /**
-     * The mirror on this node is still behind the other replicas of its queue.
+     * Called for each check in which the mirror on the given node still lags behind the other replicas.
      *
      * @param otherNodes the nodes of the other in-sync mirrors
-     * @param isSufficient whether the queue could continue with only these of them
+     * @param isSufficient tests whether the queue could continue with only a given subset of those nodes
      */
     void onMirrorLagging(
             int node,
@@ -108,7 +108,7 @@ public final class MirrorEviction {
             return;
         }
         if (!isSufficient.test(respondedSinceFirstCheck(lag, otherNodes))) {
-            // This node may be the one that is cut off.
+            // Too few other nodes have responded, so this node may be the one that is partitioned.
             lag.laggingChecks = 0;
         }
         lag.recordCheck(sample);
@@ -119,7 +119,7 @@ public final class MirrorEviction {
                 && lag.silentChecks >= SILENCE_LIMIT_CHECKS + graceChecks;
         lag.maxBacklogNanos =
                 Math.max(lag.maxBacklogNanos, Math.max(nodes.backlogNanos(node), nodes.linkBacklogNanos(node)));
-        // A mirror without a session may only be late with the metadata of a new queue or leader.
+        // A mirror without a session may just not have applied the metadata of a new queue or leader yet.
         boolean isSlow = hasSession
                 && lag.laggingChecks
                         >= RESPONSIVE_LAG_FACTOR * LAG_LIMIT_CHECKS
@@ -159,7 +159,10 @@ public final class MirrorEviction {
         nodes.proposeEviction(node, sample.boot(), isSilent);
     }
 
-    /** Whether the mirrors on a node must not join yet. Those of idle queues lack nothing, even while it is frozen. */
+    /**
+     * Returns whether a node's mirrors must not rejoin yet. Mirrors of idle queues appear up to date even while their
+     * node is frozen, so the backoff only starts once the node responds.
+     */
     synchronized boolean isInBackoff(int node, long boot) {
         long now = clock.getAsLong();
         EvictionState eviction = recentEviction(node, boot, now);
@@ -182,7 +185,7 @@ public final class MirrorEviction {
         return nodes.sharesZone(node);
     }
 
-    /** An operator wants the node's mirrors synchronised now. */
+    /** Ends the backoff, because an operator has requested a synchronisation. */
     synchronized void endBackoff(int node) {
         EvictionState eviction = evictions.get(node);
         if (eviction != null) {

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas have, one of them
- * in another zone if the in-sync set has any. So if all replicas or all other zones are slow, none lags.
- * {@link MirrorEviction} decides what follows. Owned by one {@link LeaderCore}.
+ * Measures how long each in-sync mirror of one queue has lacked an event that enough other replicas already have. One
+ * of those must be in another zone, if the in-sync set spans zones. No mirror therefore counts as lagging if all
+ * replicas or all other zones are slow. {@link MirrorEviction} acts on the result. Owned by one {@link LeaderCore}.
  */
 final class MirrorLagDetector {
 
@@ -20,7 +20,7 @@ final class MirrorLagDetector {
     private final MirrorEviction eviction;
     private final Map<Integer, LaggingMirror> laggingMirrors = new HashMap<>();
 
-    /** How far a replica has come. */
+    /** The last received event and the last durable event of a replica. */
     record Progress(MessageId received, MessageId durable) {
 
         boolean hasReached(Progress other) {
@@ -32,7 +32,7 @@ final class MirrorLagDetector {
         }
     }
 
-    /** A point that the other replicas have reached, and a mirror has not. */
+    /** A position that the other replicas have reached but a mirror has not. */
     private record LaggingMirror(Progress target, MirrorEviction.LagState lag) {}
 
     MirrorLagDetector(InSyncSet inSync, MirrorEviction eviction) {
@@ -42,7 +42,8 @@ final class MirrorLagDetector {
 
     /**
      * @param leaderProgress the leader's progress
-     * @param minInSync how many replicas must stay in sync, including the leader; fewer than are in sync now
+     * @param minInSync the number of replicas, including the leader, that must stay in sync; less than the current
+     *     number
      */
     void check(Progress leaderProgress, int minInSync) {
         List<Integer> mirrors = inSyncMirrorsExcept(ReplicaSet.NO_NODE);
@@ -92,7 +93,7 @@ final class MirrorLagDetector {
         return mirrors.stream().filter(each -> !eviction.sharesZone(each)).toList();
     }
 
-    /** The furthest point that so many of these mirrors have reached. */
+    /** Returns the furthest position that at least {@code count} of the mirrors have reached. */
     private Progress reachedBy(int count, List<Integer> mirrors, Progress leaderProgress) {
         return new Progress(
                 reachedBy(count, mirrors, each -> progress(each, leaderProgress).received()),
@@ -106,7 +107,7 @@ final class MirrorLagDetector {
         return positions.get(positions.size() - count);
     }
 
-    /** A mirror counts as no further than the leader, whose disk every confirm waits for anyway. */
+    /** Caps a mirror's durable position at the leader's, because every confirm waits for the leader's disk anyway. */
     private Progress progress(int node, Progress leaderProgress) {
         MirrorSession session = inSync.session(node);
         return session == null
@@ -114,7 +115,7 @@ final class MirrorLagDetector {
                 : new Progress(session.received, session.durable.min(leaderProgress.durable()));
     }
 
-    /** Nothing waits, or no mirror can be spared. */
+    /** Resets all measurements, because no commit is pending or no mirror could be evicted. */
     void clear() {
         laggingMirrors.clear();
     }
@@ -123,7 +124,10 @@ final class MirrorLagDetector {
         inSync.sessions().forEach(session -> eviction.endBackoff(session.node()));
     }
 
-    /** Whether a complete mirror must wait out its backoff. It need not if it would be the only copy in another zone. */
+    /**
+     * Returns whether a synchronised mirror must wait for its backoff. It need not if it would be the only in-sync
+     * replica in another zone.
+     */
     boolean isInBackoff(MirrorSession session) {
         return eviction.isInBackoff(session.node(), session.id.boot())
                 && (eviction.sharesZone(session.node())

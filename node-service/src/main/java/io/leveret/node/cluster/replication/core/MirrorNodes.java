@@ -2,23 +2,23 @@ package io.leveret.node.cluster.replication.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** What {@link MirrorEviction} needs of the links and the metadata. Any thread; nothing here waits. */
+/** The link and metadata operations that {@link MirrorEviction} depends on. Thread-safe and non-blocking. */
 public interface MirrorNodes {
 
     /**
-     * The link to a node.
+     * A sample of the activity on the link to a node.
      *
-     * @param readCount changes whenever anything arrives from the node
-     * @param probeCount changes whenever the link's own event loop has handled a probe
-     * @param isBusy whether the node may still be receiving or storing a large amount of data from this one
+     * @param readCount a counter that changes whenever data arrives from the node
+     * @param probeCount a counter that changes whenever the link's event loop has handled a probe
+     * @param isBusy whether the node may still be receiving or storing a large amount of data from this node
      */
     record LinkSample(long boot, long readCount, long probeCount, long roundTripNanos, boolean isBusy) {}
 
-    /** Asks the node for a sign of life. Returns null while too little is known to judge it, or it cannot be evicted. */
+    /** Sends a liveness probe to the node. Returns null if there is too little data on it, or it cannot be evicted. */
     @Nullable
     LinkSample probe(int node);
 
-    /** How long a slow disk needs for what this node has sent to that one. Lag up to this is not the mirror's doing. */
+    /** Returns the time that a slow disk needs to store the data sent to the node. That much lag is tolerated. */
     default long backlogNanos(int node) {
         return 0;
     }
@@ -28,9 +28,9 @@ public interface MirrorNodes {
         return 0;
     }
 
-    /** Whether the node is in the same zone as this one. A node without a zone shares none. */
+    /** Returns whether the node is in the same zone as the local node. Always false for a node without a zone. */
     boolean sharesZone(int node);
 
-    /** Proposes that the node's mirrors leave the in-sync sets of all queues that this node leads. */
+    /** Proposes to remove the node's mirrors from the in-sync sets of all locally led queues. */
     void proposeEviction(int node, long boot, boolean isSilent);
 }

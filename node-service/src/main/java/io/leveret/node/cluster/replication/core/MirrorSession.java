@@ -5,24 +5,23 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 
 /**
- * A mirror as its leader sees it, from one Hello to the next. The stages:
+ * The leader's state for one mirror, from one Hello to the next. The stages are:
  *
  * <pre>
- * Hello of a needed mirror      ──► ADOPTED   has all that is committed; gets the leader's events
- * Hello of an abandoned one     ──► MERGING   shows what it has, no events yet ──► CUT
- * Hello of any other            ──► CUT       gets the leader's events; what is older is compared, then backfilled
+ * needed mirror      ──► ADOPTED   has all committed events; receives new events
+ * abandoned replica  ──► MERGING   reports what it has; receives no events yet ──► CUT
+ * any other mirror   ──► CUT       receives new events; older messages are compared, then backfilled
  * </pre>
  *
  * Owned by the queue's executor.
  */
 public final class MirrorSession {
-    /** How the leader treats the mirror. */
     enum Stage {
-        /** A member, or a mirror with a pending join. It gets the leader's events. */
+        /** An in-sync replica, or a mirror with a pending join. Receives the leader's events. */
         ADOPTED,
-        /** An abandoned replica that is being merged. It gets no events yet. */
+        /** An abandoned replica that is being merged. Receives no events yet. */
         MERGING,
-        /** Any other mirror. It gets the leader's events; older messages are compared, then backfilled. */
+        /** Any other mirror. Receives the leader's events, while older messages are compared and backfilled. */
         CUT
     }
 
@@ -33,37 +32,31 @@ public final class MirrorSession {
     MessageId received = MessageId.ZERO;
     MessageId durable = MessageId.ZERO;
     boolean hasAcked;
-    /** Whether the mirror has once answered all events within the mirror deadline in this session. */
+    /** Whether the mirror has, at some point in this session, acknowledged all events within the deadline. */
     boolean hasCaughtUp;
 
-    /**
-     * How many control messages were sent. The two fields below: how many of them the mirror has received, and has on
-     * disk.
-     */
+    /** The number of control messages sent. The next two fields count those received and those on disk. */
     long sentControlCount;
 
     long ackedControlCount;
     long durableControlCount;
 
-    /** The last id to be compared. Later events come from this leader. */
+    /** The last id to compare. Later events are streamed by this leader. */
     MessageId compareUpTo = MessageId.ZERO;
-    /** The mirror may join when this event is committed, because a member cannot undo its base. */
+    /** The event that must be committed before the mirror may join, because it cannot undo its base. */
     MessageId joinAfter = MessageId.ZERO;
-    /** Whether all ranges were compared. */
+    /** Whether all ranges have been compared. */
     boolean isCompared;
-    /** Messages that the leader has, and that the mirror lacks and was not sent yet. */
+    /** The messages that the mirror lacks and that have not been sent yet. */
     IdRangeSet missingIds = new IdRangeSet();
     /** Whether messages are being read for a backfill. */
     boolean isReading;
-    /** Whether the mirror is getting the messages that it lacks. With ha-sync-mode manual that needs sync_queue. */
+    /** Whether the mirror is being backfilled. With ha-sync-mode manual, this requires sync_queue. */
     public boolean isSynchronising;
-    /**
-     * Messages that an abandoned replica has and the leader does not. It drops them when everything that it had is safe
-     * elsewhere.
-     */
+    /** Messages that only the abandoned replica has. It drops them once the merge is safely stored elsewhere. */
     IdRangeSet deferredDropIds = new IdRangeSet();
 
-    /** Merge-back: ids up to {@code mergeRangeEnd} whose messages the leader still needs from the mirror. */
+    /** The ids up to {@code mergeRangeEnd} whose messages the leader has yet to merge from this replica. */
     IdRangeSet idsToMerge = new IdRangeSet();
 
     MessageId mergeRangeEnd = MessageId.ZERO;
@@ -82,22 +75,22 @@ public final class MirrorSession {
         return id;
     }
 
-    /** The last event that the mirror has received, by its own answer. */
+    /** Returns the last event that the mirror has acknowledged as received. */
     public MessageId received() {
         return received;
     }
 
-    /** The last event that the mirror has on disk, by its own answer. */
+    /** Returns the last event that the mirror has acknowledged as on disk. */
     public MessageId durable() {
         return durable;
     }
 
-    /** Whether the mirror gets the leader's events. */
+    /** Returns whether the mirror receives the leader's events. */
     boolean isStreaming() {
         return stage != Stage.MERGING;
     }
 
-    /** How many events the mirror was sent and has not answered, of the epoch in which the log ends. */
+    /** Returns the number of unacknowledged events in the last epoch of the log. */
     public long unackedEvents(MessageId logEnd) {
         MessageId ackedUpTo = received.compareTo(compareUpTo) > 0 ? received : compareUpTo;
         if (!isStreaming() || ackedUpTo.compareTo(logEnd) >= 0) {
@@ -106,12 +99,11 @@ public final class MirrorSession {
         return ackedUpTo.epoch() == logEnd.epoch() ? logEnd.index() - ackedUpTo.index() : logEnd.index();
     }
 
-    /** How many messages the mirror lacks. */
     public long missingCount() {
         return missingIds.size();
     }
 
-    /** Whether the mirror has received everything that it lacked. */
+    /** Returns whether the mirror has received all the messages that it lacked. */
     boolean isComplete() {
         return isStreaming()
                 && isCompared

@@ -1,22 +1,20 @@
 package io.leveret.node.cluster.replication.core;
 
-/**
- * A publishing channel as the leader of a queue sees it: its session, and the answers that are being gathered for it.
- */
+/** The leader's state for one publishing channel: its session, and the confirms being coalesced for it. */
 final class OriginChannel {
     /** The value of {@code session} while none is open. */
     static final long NO_SESSION = -1;
 
     final ChannelKey key;
-    /** For dead letters: the incarnation of their source, and the epoch of its leader. Else 0. */
+    /** For dead letters, the source queue's incarnation and its leader's epoch; otherwise 0. */
     long source;
 
     long sourceEpoch;
-    /** The session that is open. */
+    /** The number of the open session. */
     long session;
-    /** The number of the last publish of the session. */
+    /** The number of the last publish received in the session. */
     long lastReceivedNumber;
-    /** Answers gathered into one: numbers from..to, when {@code to} is not 0. */
+    /** The range of publish numbers being coalesced into one confirm. Empty while its end is 0. */
     long confirmRangeStart;
 
     long confirmRangeEnd;

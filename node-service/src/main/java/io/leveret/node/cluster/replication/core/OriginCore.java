@@ -8,26 +8,26 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the publishes of one channel to one queue until they are answered, and sends them again to a new leader. It
- * does so also when the leader is on this node, because the leadership can move away. See
+ * Retains the publishes of one channel to one queue until they are confirmed or nacked, and resends them to a new
+ * leader. This also applies when the leader is local, because the leadership may move. See
  * docs/internals/replication.md, "Publish and confirm" and "Copies of a publish".
  *
  * <pre>
- * no session ──leader known──► Open, all unanswered in order ──► session: each new publish is sent at once
+ * no session ──leader known──► Open, resend pending in order ──► session: new publishes are sent immediately
  *     ▲                                                             │
  *     └── another leader, epoch or connection · NotLeader ──────────┘
- * publish, settle ──► answered by the queue · deadline passed: nack · queue deleted: ack
- * closed  ──► when all is answered: Close, itself answered, then finished
+ * publish, settle ──► result from the queue · deadline passed: nack · queue deleted: ack
+ * closed  ──► once nothing is pending: send Close, await its result, then finish
  * </pre>
  *
- * Owned by the channel's executor. Bound: the channel's window, which counts what is unanswered. Time is given by the
- * caller.
+ * Owned by the channel's executor. Time is supplied by the caller. Bound: the channel's window of unconfirmed
+ * publishes.
  */
 public final class OriginCore {
     private static final int INITIAL_CAPACITY = 1;
     /** About a century. */
     private static final long NO_DEADLINE = Long.MAX_VALUE / 3;
-    /** How long a closed channel tries to tell the leader so: a minute. */
+    /** How long a closed channel keeps trying to notify the leader: one minute. */
     private static final long CLOSE_TIMEOUT_NANOS = 60_000_000_000L;
 
     private final ChannelKey channel;
@@ -37,13 +37,13 @@ public final class OriginCore {
     private final @Nullable DeadLetterSource source;
 
     /**
-     * A ring of the unanswered publishes, oldest first. The content is a message, or the ids that a transaction acked.
-     * An answered entry has no content, and leaves the ring when it is the oldest.
+     * Ring buffer of the pending publishes, oldest first. The payload is a message, or the ids acked by a transaction.
+     * A completed entry has a null payload, and is removed when it reaches the head.
      */
     private long[] numbers = new long[INITIAL_CAPACITY];
 
     private @Nullable Object[] payloads = new Object[INITIAL_CAPACITY];
-    /** The epoch in which it was sent first; 0: it was not sent. */
+    /** The epoch in which each entry was first sent, or 0 if it has not been sent. */
     private long[] firstSentEpochs = new long[INITIAL_CAPACITY];
 
     private long[] deadlines = new long[INITIAL_CAPACITY];
@@ -64,12 +64,12 @@ public final class OriginCore {
     private boolean hasCloseDeadline;
     private long closeDeadline;
 
-    /** @param deadlineNanos how long a publish may wait for its answer */
+    /** @param deadlineNanos how long a publish may wait for its confirm */
     public OriginCore(ChannelKey channel, long deadlineNanos, OriginOutput output) {
         this(channel, deadlineNanos, output, ProtocolRules.ALL);
     }
 
-    /** For the dead letters of a queue. They have no deadline. */
+    /** Creates an origin for a queue's dead letters, which have no deadline. */
     public OriginCore(ChannelKey channel, DeadLetterSource source, OriginOutput output) {
         this(channel, NO_DEADLINE, output, ProtocolRules.ALL, source);
     }
@@ -91,22 +91,22 @@ public final class OriginCore {
         this.rules = rules;
     }
 
-    /** How many publishes are not answered yet. */
+    /** Returns the number of publishes that have not been confirmed or nacked yet. */
     public int pendingCount() {
         return pendingCount;
     }
 
-    /** Adds a publish. Its number must be higher than all before. */
+    /** Adds a publish. Its number must be higher than all previous ones. */
     public void publish(long number, Message message, long nowNanos) {
         publish(number, message, false, nowNanos);
     }
 
-    /** Adds a publish. @param isResent whether it was published before under another number, perhaps by another channel */
+    /** Adds a publish. {@code isResent} marks one that was sent before under another number or channel. */
     public void publish(long number, Message message, boolean isResent, long nowNanos) {
         add(number, message, isResent, nowNanos);
     }
 
-    /** Adds the acks of a transaction, by message id. Their number is one like those of publishes. */
+    /** Adds the acks of a transaction, by message id. They share the numbering of the publishes. */
     public void settle(long number, IdRangeSet ids, long nowNanos) {
         add(number, ids, false, nowNanos);
     }
@@ -135,10 +135,10 @@ public final class OriginCore {
     }
 
     /**
-     * Where the queue is led now.
+     * Updates the queue's current leader.
      *
-     * @param leaderNode {@link ReplicaSet#NO_NODE} while it cannot be reached
-     * @param connectionNumber names the connection to that node; another number is another connection
+     * @param leaderNode the leader's node, or {@link ReplicaSet#NO_NODE} while it is unreachable
+     * @param connectionNumber identifies the connection to that node, and changes on every reconnect
      */
     public void updateLeader(int leaderNode, long leaderEpoch, long connectionNumber) {
         if (leaderNode == leader && leaderEpoch == epoch && connectionNumber == connection) {
@@ -154,14 +154,14 @@ public final class OriginCore {
         openSession();
     }
 
-    /** Opens a new session with the same leader, if it refused the last one. Call it some time after a NotLeader. */
+    /** Opens a new session with the same leader if it rejected the last one. Call after a delay on NotLeader. */
     public void retry() {
         if (!isOpen) {
             openSession();
         }
     }
 
-    /** What a leader on this node would have taken with it. */
+    /** Drops the publishes that were sent to a local leader. Only used when a test disables the rule. */
     private void dropSent() {
         while (count > 0 && firstSentEpochs[head] != 0) {
             payloads[head] = null;
@@ -192,8 +192,8 @@ public final class OriginCore {
     }
 
     /**
-     * Sends all unanswered publishes in their order. A leader on this node may answer at once, which changes the ring.
-     * So each place is looked up anew.
+     * Resends all pending publishes in order. A local leader may respond synchronously and modify the ring, so the
+     * position is looked up again after each send.
      */
     private void resend() {
         int i = 0;
@@ -221,7 +221,7 @@ public final class OriginCore {
         }
     }
 
-    /** Takes an answer, or the refusal of a session. After a refusal call {@link #retry} in a while. */
+    /** Handles a result or a rejected session. After a rejection, call {@link #retry} with a delay. */
     public void onMessage(OriginMessage.ToOrigin message) {
         if (message instanceof OriginMessage.PublishResult response) {
             completeRange(response.from(), response.to(), response.isConfirmed());
@@ -232,7 +232,7 @@ public final class OriginCore {
         }
     }
 
-    /** Whether a session is open. If not, the next one begins with {@link #retry} or another leader. */
+    /** Returns whether a session is open. If not, {@link #retry} or a leader change opens the next one. */
     public boolean isOpen() {
         return isOpen;
     }
@@ -268,7 +268,7 @@ public final class OriginCore {
         closeIfEmpty();
     }
 
-    /** Refuses publishes that have waited longer than the deadline. Call it regularly. */
+    /** Nacks the publishes that are past their deadline. Call regularly. */
     public void tick(long nowNanos) {
         while (count > 0 && deadlines[head] - nowNanos <= 0) {
             settle(head, false);
@@ -279,7 +279,7 @@ public final class OriginCore {
             hasCloseDeadline = true;
             closeDeadline = nowNanos + Math.min(deadlineNanos, CLOSE_TIMEOUT_NANOS);
         }
-        // The leader need not be told: it forgets the channel when this node restarts.
+        // Give up notifying the leader. It removes the channel anyway when this node restarts.
         if (hasCloseDeadline && closeDeadline - nowNanos <= 0) {
             finish();
             return;
@@ -287,7 +287,7 @@ public final class OriginCore {
         removeCompleted();
     }
 
-    /** The queue was deleted. Its publishes are confirmed, as if their messages had been consumed. */
+    /** Called when the queue is deleted. Confirms all pending publishes, as if they had been consumed. */
     public void onQueueDeleted() {
         isDeleted = true;
         isOpen = false;
@@ -301,8 +301,8 @@ public final class OriginCore {
     }
 
     /**
-     * Tells the target that dead letters have left their source for good. A target that is not reached remembers them
-     * until a later floor passes them.
+     * Notifies the target that dead letters have permanently left their source. An unreachable target keeps their
+     * dedupe entries until a later floor passes them.
      */
     public void sendDeadLettersSettled(MessageId floor, IdRangeSet deadLetters) {
         if (isOpen && source != null) {
@@ -313,17 +313,14 @@ public final class OriginCore {
         }
     }
 
-    /** Forgets what is unanswered, because somebody else publishes it again. No answers follow. */
+    /** Discards the pending publishes without reporting results, because they will be republished elsewhere. */
     public void discardPending() {
         Arrays.fill(payloads, null);
         pendingCount = 0;
         removeCompleted();
     }
 
-    /**
-     * The channel publishes no more. Unanswered dead letters are dropped here: the next leader of their source sends
-     * them again.
-     */
+    /** Closes the channel. Pending dead letters are discarded, because their source's next leader resends them. */
     public void close() {
         isClosing = true;
         if (source != null) {

@@ -5,50 +5,50 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * A message between an origin and the leader of a queue: see docs/internals/replication.md, "Origin and leader". The
- * frame around it names the incarnation of the queue. These messages must arrive in the order in which they were sent.
+ * A message between an origin and a queue's leader. See docs/internals/replication.md, "Origin and leader". The
+ * enclosing frame carries the queue's incarnation. Messages must arrive in the order in which they were sent.
  */
 public sealed interface OriginMessage {
     ChannelKey channel();
 
-    /** From the node of a publisher to the node that leads. */
+    /** A message from the publisher's node to the leader's node. */
     sealed interface ToLeader extends OriginMessage {
         long epoch();
 
-        /** Counts the sessions of the channel with this queue: 1, 2, 3 … */
+        /** The sequence number of the channel's session with this queue, starting at 1. */
         long session();
     }
 
-    /** From the node that leads, or was thought to, to the node of the publisher. */
+    /** A message from the presumed leader's node to the publisher's node. */
     sealed interface ToOrigin extends OriginMessage {}
 
     /**
-     * A session of a channel begins; all unanswered publishes follow, then new ones.
+     * Opens a channel's session. All pending publishes follow, and then new ones.
      *
-     * @param source for dead letters: the incarnation of the queue that they leave; else 0
-     * @param sourceEpoch the epoch of that queue's leader, which sends them; else 0
+     * @param source for dead letters, the incarnation of their source queue; otherwise 0
+     * @param sourceEpoch for dead letters, the epoch of the source's leader; otherwise 0
      */
     record Open(ChannelKey channel, long epoch, long session, long source, long sourceEpoch) implements ToLeader {
-        /** For a client's channel. */
+        /** Opens a session for a client's channel. */
         Open(ChannelKey channel, long epoch, long session) {
             this(channel, epoch, session, 0, 0);
         }
     }
 
     /**
-     * One publish. The message of a dead letter has its origin already.
+     * A single publish. A dead letter's message already carries its publish id.
      *
-     * @param floor the lowest number of the channel that this queue has not answered
-     * @param firstEpoch the epoch in which it was sent first, perhaps to another leader; 0: it was not sent before; or
-     *     {@link #BEFORE_ALL_EPOCHS}
+     * @param floor the channel's lowest number that is still pending for this queue
+     * @param firstEpoch the epoch in which the publish was first sent, possibly to another leader; 0 if this is the
+     *     first attempt; or {@link #BEFORE_ALL_EPOCHS}
      */
     record Publish(
             ChannelKey channel, long epoch, long session, long number, long floor, long firstEpoch, Message message)
             implements ToLeader {
-        /** The message was published before under another number, so no leader can know whether it was delivered. */
+        /** Marks a message that was published before under another number, and so may already have been delivered. */
         static final long BEFORE_ALL_EPOCHS = -1;
 
-        /** The same publish for a queue that stores every message. */
+        /** Returns this publish with a persistent message, for queues that persist everything. */
         Publish asPersistent() {
             return message.isPersistent()
                     ? this
@@ -57,31 +57,31 @@ public sealed interface OriginMessage {
     }
 
     /**
-     * The acks of a transaction, by message id. They are answered like a publish of this number, when the settle is on
-     * every needed disk. The origin sends them again to the next leader, for which a message that is settled already
-     * counts as acked.
+     * The acks of a transaction, by message id. Confirmed like a publish with this number, once the settlement is on
+     * disk on all needed replicas. The origin resends it to a new leader, which treats already settled messages as
+     * acked.
      */
     record Settle(ChannelKey channel, long epoch, long session, long number, IdRangeSet ids) implements ToLeader {}
 
-    /** The channel publishes no more. Answered like a publish of this number. */
+    /** Closes the channel. Confirmed like a publish with this number. */
     record Close(ChannelKey channel, long epoch, long session, long number) implements ToLeader {}
 
     /**
-     * Dead letters of a source have left it for good. Not answered.
+     * Reports that dead letters have permanently left their source. Has no response.
      *
-     * @param source the incarnation of the queue that they left
-     * @param floor all older messages have left it, too
+     * @param source the incarnation of the source queue
+     * @param floor the id below which all messages have left the source as well
      */
     record DeadLettersSettled(
             ChannelKey channel, long epoch, long session, long source, MessageId floor, IdRangeSet deadLetters)
             implements ToLeader {}
 
-    /** Answers all publishes of the channel with numbers from..to that the queue has not answered. */
+    /** Confirms or nacks all pending publishes of the channel in an inclusive range of numbers. */
     record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
 
     /**
-     * This node does not lead that epoch, refuses publishes at the moment, or has no such session. The origin must open
-     * another session.
+     * Rejects a session, because this node does not lead the epoch, is refusing publishes, or does not have the
+     * session. The origin must open a new one.
      */
     record NotLeader(ChannelKey channel, long epoch, long session) implements ToOrigin {}
 }

@@ -10,15 +10,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of {@link OriginMessage}s inside a peer frame; all numbers are varints.
+ * Encodes {@link OriginMessage}s inside a peer frame. All numbers are varints.
  *
  * <pre>
  * message   = type(1) node boot channel …
  * 1 open    = epoch session source sourceEpoch
- * 2 publish = epoch session number floor firstEpoch flags(1: 2 persistent, 4 named) [origin] exchange routingKey (each:
+ * 2 publish = epoch session number floor firstEpoch flags(1: 2 persistent, 4 has id) [publishId] exchange routingKey (each:
  *             length bytes) headerLength bodyLength header body
  * 3 close   = epoch session number
- * 4 answer  = from to confirmed(1)
+ * 4 result  = from to confirmed(1)
  * 5 refused = epoch session
  * 6 settle  = epoch session number runs
  * 7 settled = epoch session source floor dead letters
@@ -38,7 +38,7 @@ public final class OriginMessageCodec {
 
     private OriginMessageCodec() {}
 
-    /** The message but for header and body of a publish, which follow it in this order. */
+    /** Encodes the message, except for the header and body of a publish, which must follow in that order. */
     public static ByteBuffer encodeHead(OriginMessage message) {
         RecordWriter out = new RecordWriter(128);
         writeHead(out, message);
@@ -110,12 +110,12 @@ public final class OriginMessageCodec {
         out.putVarint(channel.channel());
     }
 
-    /** Reads one message from a heap buffer, to its end. @throws CodecException when the bytes are not one */
+    /** Decodes a message that fills the rest of a heap buffer. Throws {@link CodecException} if it is invalid. */
     public static OriginMessage decode(ByteBuffer buffer) {
         return decode(buffer, null);
     }
 
-    /** @param sharedBody the body of a publish, if the link has carried it apart from the frame */
+    /** @param sharedBody the body of a publish, if the link transferred it separately from the frame */
     public static OriginMessage decode(ByteBuffer buffer, byte @Nullable [] sharedBody) {
         RecordReader in = new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining())
                 .withTrailer(sharedBody);

@@ -1,16 +1,16 @@
 package io.leveret.node.cluster.replication.core;
 
 /**
- * What an {@link OriginCore} asks of the node around it. All methods are called on the executor of its channel and must
- * not block.
+ * The side effects that an {@link OriginCore} delegates to its node. All methods are called on the channel's executor
+ * and must not block.
  */
 public interface OriginOutput {
-    /** Sends a message to the node that leads, which may be this one, behind everything that was sent to it before. */
+    /** Sends a message to the local or remote leader, after everything that was sent to it earlier. */
     void send(int leader, OriginMessage.ToLeader message);
 
-    /** The queue has answered a publish. Called once for each. */
+    /** Called exactly once per publish, when it is confirmed or nacked. */
     void onResult(long number, boolean isConfirmed);
 
-    /** The channel is closed and everything that it published is answered. The origin may be forgotten. */
+    /** Called when the channel is closed and has no pending publishes, so that the origin can be discarded. */
     void onFinished();
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The publishes that are answered when an event of the log is committed, in the order of the log. Consecutive answers
- * to a channel become one range. Owned by the queue's executor. Bound: as for the tail of {@link ReplicaState}.
+ * The publishes that are waiting for an event to be committed, in log order. Consecutive confirms for a channel are
+ * coalesced into one range. Owned by the queue's executor. Bound: the same as the tail of {@link ReplicaState}.
  */
 final class PendingConfirms {
     private static final int INITIAL_CAPACITY = 2;
@@ -27,11 +27,10 @@ final class PendingConfirms {
     }
 
     /**
-     * Adds a publish behind all others.
+     * Appends a publish.
      *
-     * @param awaitedEvent the event that must be committed; not before that of the last publish
-     * @param previousNumber the number that came before on the channel: two answers become one range only if nothing was
-     *     between them
+     * @param awaitedEvent the event that must be committed; must not precede that of the previous publish
+     * @param previousNumber the channel's preceding publish number, since only adjacent confirms can be coalesced
      */
     void add(MessageId awaitedEvent, OriginChannel channel, long number, long previousNumber) {
         if (count == epochs.length) {
@@ -45,7 +44,7 @@ final class PendingConfirms {
         previousNumbers[slot] = previousNumber;
     }
 
-    /** Answers the publishes whose event is the point or lies before it. */
+    /** Confirms or nacks the publishes whose events are at or before the given one. */
     void completeUpTo(MessageId upTo, boolean isConfirmed, LeaderOutput output) {
         long epoch = upTo.epoch();
         long index = upTo.index();

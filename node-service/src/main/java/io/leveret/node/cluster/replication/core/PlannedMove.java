@@ -7,44 +7,44 @@ import io.leveret.node.broker.queue.core.QueueLeader;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Prepares a leader to give its leadership to another member. The next leader learns which messages were delivered, and
- * marks only those as redelivered. See docs/internals/replication.md, "Planned move".
+ * Prepares a leader to hand over to another in-sync replica. The ids of the delivered messages are passed to the next
+ * leader, which flags only those as redelivered. See docs/internals/replication.md, "Planned move".
  *
  * <pre>
- *            ┌─────────────── begin ────────────────┐
+ *            ┌─────────────── start ────────────────┐
  *            ▼                                      │
- * IDLE ─begin─► DRAINING   nothing is delivered, publishes are taken; consumers settle their deliveries
- *   ▲              │ nothing is unsettled, or the time for it is over
+ * IDLE ─start─► DRAINING   deliveries stop, publishes are accepted; consumers settle their deliveries
+ *   ▲              │ everything is settled, or the drain timeout expires
  *   │              ▼
- *   │           ANNOUNCED  the event {@link ReplicaRecord.MoveAnnounced} lists what was delivered; publishes
- *   │              │       are refused, and kept by their origins; when all is committed the leadership may be moved
- *   │              │ it took too long and the node does not stop; or no other member can lead
+ *   │           ANNOUNCED  a {@link ReplicaRecord.MoveAnnounced} event lists the delivered messages; publishes are
+ *   │              │       refused and retained by their origins; the move may happen once all is committed
+ *   │              │ the move times out (except at shutdown), or no other in-sync replica can lead
  *   │              ▼
- *   └─committed─ CANCELLING publishes are taken; another such event takes the announcement back
+ *   └─committed─ CANCELLING publishes are accepted; a second such event cancels the announcement
  * </pre>
  *
- * The announcement counts for the next epoch only, and not after a lossy promotion. Only then does the next leader
- * surely have the announcement, or the event that took it back, and nothing was delivered in between. In any other case
- * all messages that a leader inherits count as delivered.
+ * The announcement is only valid for the next epoch, and not after a lossy promotion. Only then is the next leader
+ * guaranteed to have the announcement or its cancellation, with no deliveries in between. In all other cases, a new
+ * leader treats all inherited messages as delivered.
  *
- * <p>Owned by the queue's executor. Time is given by the caller. Bound: {@link #MAX_ID_RANGES} runs in an announcement.
+ * <p>Owned by the queue's executor. Time is supplied by the caller. Bound: {@link #MAX_ID_RANGES} id ranges per
+ * announcement.
  */
 public final class PlannedMove {
-    /** The times of a running broker. */
+    /** The timeouts used in production. */
     public static final Timeouts DEFAULT_TIMEOUTS =
             new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
     /**
-     * The most runs in an announcement. If there are more, it names one run for each epoch. Then some messages are
-     * marked as redelivered that were not delivered.
+     * Maximum number of id ranges in an announcement. Beyond it, the ranges are merged into one per epoch, so some
+     * undelivered messages are flagged as redelivered.
      */
     static final int MAX_ID_RANGES = 4096;
 
     /**
-     * How long a planned move may take.
+     * The timeouts of a planned move.
      *
-     * @param drainNanos how long consumers may settle their deliveries; the next leader delivers the rest again
-     * @param cancelAfterNanos how long after the beginning the leader takes the announcement back, because nobody has taken
-     *     over
+     * @param drainNanos how long consumers may take to settle their deliveries; the next leader redelivers the rest
+     * @param cancelAfterNanos the time from the start of the move until it is cancelled, if no replica has taken over
      */
     public record Timeouts(long drainNanos, long cancelAfterNanos) {}
 
@@ -59,17 +59,17 @@ public final class PlannedMove {
     private MessageId cancellationEvent = MessageId.ZERO;
 
     private enum Phase {
-        /** No move is under way. */
+        /** No move is in progress. */
         IDLE,
-        /** Consumers settle their deliveries, and get no new ones. */
+        /** Consumers settle their deliveries and receive no new ones. */
         DRAINING,
-        /** The move is announced. The leadership may go when everything is committed. */
+        /** The move has been announced. The leadership may be transferred once everything is committed. */
         ANNOUNCED,
-        /** The move was given up. Deliveries begin again when that is committed. */
+        /** The move has been cancelled. Deliveries resume once the cancellation is committed. */
         CANCELLING
     }
 
-    /** @param onPhaseChange called when {@link #mayDeliver} or {@link #mayPublish} changes */
+    /** @param onPhaseChange called when the result of {@link #mayDeliver} or {@link #mayPublish} changes */
     public PlannedMove(LeaderCore core, QueueLeader queue, Runnable onPhaseChange, Timeouts timeouts) {
         this.core = core;
         this.queue = queue;
@@ -79,9 +79,9 @@ public final class PlannedMove {
     }
 
     /**
-     * Begins a move, unless one is under way.
+     * Starts a move, unless one is already in progress.
      *
-     * @param forShutdown whether the node stops: then the move is not given up after a time
+     * @param forShutdown whether the node is stopping, in which case the move does not time out
      */
     void start(long nowNanos, boolean forShutdown) {
         isShutdown |= forShutdown;
@@ -96,7 +96,7 @@ public final class PlannedMove {
         return core.log().placement();
     }
 
-    /** Whether a move has begun, and was not given up. */
+    /** Returns whether a move is in progress, or is still being cancelled. */
     public boolean isInProgress() {
         return phase != Phase.IDLE;
     }
@@ -111,10 +111,10 @@ public final class PlannedMove {
     }
 
     /**
-     * Takes the next step if it is due. Call it after each batch, and regularly.
+     * Advances the state machine. Call after each batch, and periodically.
      *
-     * @param hasSuccessor whether another member of the in-sync set could lead
-     * @return whether the leadership may be moved now
+     * @param hasSuccessor whether another in-sync replica could lead
+     * @return whether the leadership may be transferred now
      */
     boolean advance(long nowNanos, boolean hasSuccessor) {
         long elapsedNanos = nowNanos - startNanos;
@@ -142,7 +142,7 @@ public final class PlannedMove {
                         && core.durable().compareTo(cancellationEvent) >= 0);
     }
 
-    /** The same ids, or more ids in fewer runs. */
+    /** Returns the given ids, or a superset with fewer ranges if there are too many. */
     public static IdRangeSet limitRanges(IdRangeSet delivered) {
         if (delivered.rangeCount() <= MAX_ID_RANGES) {
             return delivered;

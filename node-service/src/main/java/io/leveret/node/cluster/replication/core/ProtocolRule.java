@@ -1,33 +1,32 @@
 package io.leveret.node.cluster.replication.core;
 
 /**
- * Rules of the replication cores. Each is a switch: in production all are on, and the simulation turns off one at a
- * time to show that it would notice the loss. What breaks without each rule: docs/internals/replication.md, "Rules".
+ * The rules of the replication protocol. All are enabled in production. The simulation disables one at a time, to prove
+ * that it detects the resulting violation. For what breaks without each rule, see docs/internals/replication.md,
+ * "Rules".
  */
 enum ProtocolRule {
-    /** An origin sends unanswered publishes to a new leader oldest first. */
+    /** An origin resends pending publishes to a new leader in their original order. */
     RESEND_IN_ORDER,
-    /** A publish that is sent again says in which epoch it was sent first. */
+    /** A resent publish carries the epoch in which it was first sent. */
     RESEND_IS_FLAGGED,
-    /** An origin keeps a publish until it is answered, also when the leader is on its own node. */
+    /** An origin retains a publish until it is confirmed or nacked, even if the leader is local. */
     OWN_PUBLISHES_ARE_KEPT,
-    /** A leader takes a publish only in an open session. */
+    /** A leader accepts publishes only within an open session. */
     PUBLISH_NEEDS_SESSION,
-    /** A mirror ignores every epoch below the highest that it has heard of. */
+    /** A mirror ignores all epochs below the highest one it has seen. */
     EPOCHS_ARE_FENCED,
-    /** A mirror accepts only the answer to its last Hello. */
+    /** A mirror accepts only the response to its latest Hello. */
     HELLO_IS_NUMBERED,
-    /** A leader listens only to the boot and generation that metadata records. */
+    /** A leader ignores mirrors whose boot or generation differs from the metadata. */
     SESSION_NEEDS_BOOT_AND_GENERATION,
-    /** A session ends with its link. */
+    /** A session ends when its link closes. */
     SESSION_ENDS_WITH_CONNECTION,
     /** Commits wait for a mirror from the moment its join is proposed. */
     PENDING_JOIN_IS_NEEDED,
     /** A mirror with a pending join is adopted, never cut. */
     PENDING_JOIN_IS_ADOPTED,
-    /**
-     * A mirror joins only when it has on disk everything that it was sent for the comparison, and every durable event.
-     */
+    /** A mirror joins only when it has fsynced everything sent for the comparison, and every durable event. */
     JOIN_NEEDS_FSYNC,
     /** A mirror joins only when everything up to its cut is committed. */
     JOIN_NEEDS_COMMITTED_CUT,
@@ -37,71 +36,71 @@ enum ProtocolRule {
     JOIN_NEEDS_ALL_RECEIVED,
     /** A mirror joins only when it has received every message that it lacked. */
     JOIN_NEEDS_BACKFILL,
-    /** A late mirror is needed until the leader has applied its Shrink. */
+    /** Commits keep waiting for a late mirror until the leader has applied its Shrink. */
     SHRINK_COUNTS_WHEN_APPLIED,
-    /** A commit needs the answers of all needed replicas, not of a majority. */
+    /** A commit requires acks from all needed replicas, not just a majority. */
     COMMIT_NEEDS_ALL,
     /** A leader commits nothing before its epoch is open. */
     COMMIT_NEEDS_OPEN,
-    /** Answers that mirrors gave to an earlier leader do not count. */
+    /** Acks that mirrors sent to an earlier leader do not count. */
     OLD_ANSWERS_ARE_VOID,
     /** A persistent message is confirmed when every needed replica has it on disk. */
     PERSISTENT_WAITS_FOR_DISK,
-    /** A mirror answers for its disk only when the record that began the session is on disk. */
+    /** A mirror reports events as durable only once the record that started the session is on disk. */
     DISK_ANSWER_NEEDS_SESSION_ON_DISK,
-    /** A member undoes events that its new leader does not have. */
+    /** An in-sync replica undoes the events that its new leader does not have. */
     MEMBER_IS_TRUNCATED,
-    /** Undoing a settle puts the messages back. */
+    /** Undoing a settlement puts the messages back into the queue. */
     TRUNCATION_UNDOES_SETTLES,
     /** A truncation is written to the journal. */
     TRUNCATION_IS_JOURNALLED,
-    /** A copy is confirmed when everything is committed that the leader holds when the copy arrives. */
+    /** A resent publish is confirmed only once the leader's log, as of its arrival, is committed. */
     DUPLICATE_WAITS_FOR_COMMIT,
-    /** The dedupe tables keep publishes that are settled. */
+    /** The dedupe tables retain the entries of settled messages. */
     DEDUPE_REMEMBERS_SETTLED,
     /** Truncating a publish also removes it from the dedupe tables. */
     DEDUPE_ROLLS_BACK,
-    /** An entry of the dedupe tables counts only while the replica knows the message. */
+    /** A dedupe entry is only valid while its message id is known to the replica. */
     DEDUPE_COUNTS_KNOWN_ONLY,
-    /** During a freeze the dedupe tables forget nothing of older epochs. */
+    /** During a freeze, the dedupe tables retain all entries from older epochs. */
     FREEZE_STOPS_TRIMMING,
-    /** The queue remembers publishes that came more than once. */
+    /** The queue records the publishes that it received more than once. */
     RESENT_IS_REMEMBERED,
-    /** A publish below the highest number of its channel, whose message is unknown, is refused. */
+    /** A publish is rejected if its number is not above its channel's highest and its message is unknown. */
     UNKNOWN_LOW_NUMBER_IS_REFUSED,
-    /** A mirror ignores a backfilled message whose id it knows. */
+    /** A mirror ignores a backfilled message whose id is already known. */
     BACKFILL_SKIPS_KNOWN,
-    /** A settle of a message that the mirror does not have yet marks its id as known. */
+    /** Settling a message that the mirror does not have yet marks its id as known. */
     SETTLED_MARKS_KNOWN,
-    /** An id that is missing after a comparison is unknown until the message arrives. */
+    /** An id that a comparison finds to be missing stays unknown until its message arrives. */
     MISSING_IS_NOT_KNOWN,
-    /** The leader merges an abandoned replica before it cuts it. */
+    /** The leader merges an abandoned replica's messages before it cuts the replica. */
     ABANDONED_IS_MERGED,
-    /** A merge takes only messages whose id the leader does not know. */
+    /** A merge only adds messages whose ids are unknown to the leader. */
     MERGE_SKIPS_KNOWN,
-    /** A message whose publish the leader has, or had, under another id is not merged. */
+    /** A message is not merged if the leader has, or had, the same publish under another id. */
     MERGE_SKIPS_DUPLICATES,
-    /** The leader settles what the abandoned replica knows to be settled. */
+    /** The leader settles the messages that are settled on the abandoned replica. */
     MERGE_SETTLES_WHAT_IS_SETTLED_THERE,
-    /** The commit of a transaction is answered when its acks are on every needed disk. */
+    /** A transaction's commit is confirmed only once its acks are on disk on all needed replicas. */
     TX_ACKS_WAIT_FOR_DISK,
-    /** The commit of a transaction is refused if it acks a message that the leader never had. */
+    /** A transaction's commit is rejected if it acks a message that the leader never had. */
     TX_ACKS_OF_UNKNOWN_ARE_REFUSED,
-    /** A target recognises a dead letter by its source and its id there. */
+    /** A target queue identifies a dead letter by its source queue and its id in that queue. */
     DEAD_LETTERS_ARE_KNOWN_BY_SOURCE,
     /** A dead letter that an earlier leader of the source may have sent is marked as redelivered. */
     INHERITED_DEAD_LETTERS_ARE_FLAGGED,
-    /** A target ignores a leader of the source when it has heard of a later one. */
+    /** A target queue ignores a source's leader once it has seen a later one. */
     FORMER_SOURCES_ARE_REFUSED,
     /**
-     * A publish that comes again goes without the redelivered flag only if every leader since its first sending gave
-     * way in a planned move.
+     * A resent publish is flagged as redelivered, unless every leader change since its first attempt was a planned
+     * move.
      */
     ORDER_SINCE_FIRST_SENDING,
-    /** A leader delivers nothing after it has announced what was delivered. */
+    /** A leader stops delivering once it has announced the delivered messages for a planned move. */
     MOVE_STOPS_DELIVERIES,
-    /** The announcement of a planned move counts only for the epoch after it. */
+    /** The announcement of a planned move is only valid for the next epoch. */
     MOVE_IS_OF_THE_LAST_EPOCH,
-    /** A leader that takes the announcement of a move back delivers only when that is committed. */
+    /** A leader that cancels a planned move resumes delivering only once the cancellation is committed. */
     CANCELLED_MOVE_WAITS_FOR_COMMIT
 }

@@ -3,9 +3,9 @@ package io.leveret.node.cluster.replication.core;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Which rules are on: all of them, except in tests that turn one off to show what it is for. */
+/** The set of enabled protocol rules. Only tests disable rules, to show that each one is necessary. */
 final class ProtocolRules {
-    /** As in production. */
+    /** All rules enabled, as in production. */
     static final ProtocolRules ALL = new ProtocolRules(EnumSet.noneOf(ProtocolRule.class));
 
     private final Set<ProtocolRule> disabled;

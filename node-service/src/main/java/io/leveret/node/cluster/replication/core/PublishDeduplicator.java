@@ -5,7 +5,7 @@ import io.leveret.node.broker.message.PublishId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a publish that reaches the leader is new, a copy of an accepted one, or must be refused. See
+ * Decides whether a publish that reaches the leader is new, is a resend of an accepted one, or must be rejected. See
  * docs/internals/replication.md, "Copies of a publish". Owned by the queue's executor.
  */
 final class PublishDeduplicator {
@@ -24,7 +24,7 @@ final class PublishDeduplicator {
         this.plannedSinceEpoch = plannedSinceEpoch;
     }
 
-    /** @return the event that must be committed before the publish is confirmed; null if the publish is refused */
+    /** Returns the event that must be committed before the publish is confirmed, or null if it is rejected. */
     @Nullable
     MessageId process(OriginMessage.Publish publish, OriginChannel channel) {
         ChannelKey key = publish.channel();
@@ -42,9 +42,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Handles a number that is not above the highest of its channel. If the replica knows the message, the publish is a
-     * copy, and is confirmed when everything that this leader holds is committed. Otherwise the first copy was refused
-     * or lost. To accept this one now would change the order, and to confirm it would lose it.
+     * Handles a publish whose number is not above its channel's highest. If the message is known, this is a resend,
+     * which is confirmed once the leader's whole log is committed. Otherwise the first attempt was rejected or lost,
+     * and the resend is rejected too: accepting it would reorder messages, and confirming it would lose it.
      */
     private @Nullable MessageId handleResend(OriginMessage.Publish publish, PublishId publishId, DedupeChannel table) {
         MessageId acceptedId = table.get(publish.number());
@@ -60,8 +60,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Accepts a new message. It is marked as resent if a lost leader may have delivered it. That cannot be if every
-     * leader since its first sending gave way in a planned move, because everything that they accepted is here.
+     * Accepts a new message, and flags it as resent if a failed leader may have delivered it. That is impossible if
+     * every leader change since its first attempt was a planned move, because this leader then has everything its
+     * predecessors accepted.
      */
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();
@@ -74,7 +75,7 @@ final class PublishDeduplicator {
                 && firstEpoch < log.epoch()
                 && !isResent
                 && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
-            // A leader that took its announcement back without being heard may have accepted the publish, too.
+            // An earlier leader may also have accepted the publish, if its cancellation of the move was lost.
             log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, id));
         }
         return id;
@@ -90,9 +91,9 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Handles a dead letter. Dead letters come in any order, so one that the replica does not know is accepted, even if
-     * it was here before and got lost. It is marked as resent if an earlier leader of its source may have sent it: an
-     * earlier leader of this queue may have delivered it.
+     * Handles a dead letter. Dead letters arrive in any order, so an unknown one is always accepted, even if it was
+     * accepted before and then lost. It is flagged as resent if an earlier leader of its source may have sent it,
+     * because an earlier leader of this queue may then have delivered it.
      */
     private @Nullable MessageId handleDeadLetter(
             OriginMessage.Publish publish, PublishId deadLetterId, OriginChannel channel) {

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Brings the mirrors of a leader up to date. It adopts members, cuts and compares all other replicas, backfills what
- * they lack, and proposes that they join the in-sync set. An abandoned replica is merged first ({@link MergeBack}). See
- * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". The stages are those of
- * {@link MirrorSession}.
+ * Synchronises a leader's mirrors. In-sync replicas are adopted. All others are cut, compared and backfilled, and then
+ * proposed for the in-sync set. An abandoned replica is merged first ({@link MergeBack}). See
+ * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". {@link MirrorSession}
+ * describes the stages.
  *
- * <p>Owned by the queue's executor. Bounds: for each mirror one range of at most {@link ReplicaDiff#MAX_ID_RANGES} runs, {@link
- * #MAX_BACKFILLS_IN_FLIGHT} backfills at a time, and the ids of the messages that it lacks.
+ * <p>Owned by the queue's executor. Bounds per mirror: one comparison of up to {@link ReplicaDiff#MAX_ID_RANGES} id
+ * ranges, {@link #MAX_BACKFILLS_IN_FLIGHT} backfills in flight, and the ids of its missing messages.
  */
 final class Reconciliation {
 
-    /** The most unanswered backfills of a mirror: one travels while the mirror writes the other. */
+    /** Two backfills per mirror, so that one is in transit while the mirror writes the other. */
     private static final int MAX_BACKFILLS_IN_FLIGHT = 2;
 
     private final LeaderLog log;
@@ -35,7 +35,7 @@ final class Reconciliation {
     private final MergeBack mergeBack;
     private LeaderSettings settings;
     private Predicate<MirrorSession> isJoinBlocked = session -> false;
-    /** Whether mirrors get the messages that they lack: always with ha-sync-mode automatic, else after sync_queue. */
+    /** Whether mirrors are backfilled: always if ha-sync-mode is automatic, otherwise after sync_queue. */
     private boolean isSynchronising;
 
     Reconciliation(
@@ -57,7 +57,7 @@ final class Reconciliation {
         this.isSynchronising = settings.isSyncAutomatic();
     }
 
-    /** Whether sync_queue was asked for and is not done. */
+    /** Returns whether sync_queue was requested and has not finished. */
     boolean isSyncRequested() {
         return isSynchronising && !settings.isSyncAutomatic();
     }
@@ -121,7 +121,7 @@ final class Reconciliation {
         }
     }
 
-    /** The last id to be compared with a mirror. It gets every later event from this leader. */
+    /** Returns the last id to compare with a mirror. This leader streams all later events to it. */
     private MessageId comparisonEnd() {
         MessageId end = state.end();
         return end.epoch() == log.epoch() ? end : new MessageId(log.epoch(), 0);
@@ -142,7 +142,7 @@ final class Reconciliation {
         state.forEachAfter(commonEvent, event -> output.sendEvent(event, recipients));
     }
 
-    /** The mirror's last event that this leader has. */
+    /** Returns the mirror's last event that this leader also has. */
     private MessageId lastCommonEvent(ReplicaMessage.Hello hello) {
         MessageId[] lastCommon = {hello.baseEnd()};
         if (!rules.isEnabled(ProtocolRule.MEMBER_IS_TRUNCATED)) {
@@ -209,7 +209,7 @@ final class Reconciliation {
 
     // ---- backfill
 
-    /** Has the next missing messages read for a backfill, if the mirror may get one. */
+    /** Starts reading the next missing messages, if the mirror is ready for another backfill. */
     private void maybeStartBackfill(MirrorSession session) {
         boolean isSyncEnabled = isSynchronising || state.autoResyncMirrors.contains(session.node());
         session.isSynchronising =
@@ -261,7 +261,7 @@ final class Reconciliation {
         inSync.sessions().forEach(this::maybeStartBackfill);
     }
 
-    /** Policy or configuration changed. Another sync mode also decides about mirrors that are being synchronised. */
+    /** Applies new settings. A change of the sync mode also affects synchronisations in progress. */
     void configure(LeaderSettings newSettings) {
         if (newSettings.isSyncAutomatic() != settings.isSyncAutomatic()) {
             isSynchronising = newSettings.isSyncAutomatic();
@@ -269,7 +269,7 @@ final class Reconciliation {
         settings = newSettings;
     }
 
-    /** An event is committed. No mirror lacks the messages any more that it settled. */
+    /** Called when an event is committed. Messages that it settled no longer count as missing on any mirror. */
     void onCommitted(ReplicaRecord.Event event) {
         for (MirrorSession session : inSync.streamingSessions()) {
             if (session.missingIds.isEmpty()) {
@@ -283,7 +283,7 @@ final class Reconciliation {
         }
     }
 
-    // ---- answers and joins
+    // ---- acks and joins
 
     private void handleAck(MirrorSession session, ReplicaMessage.ReplicationAck ack) {
         session.hasAcked = true;
@@ -311,20 +311,20 @@ final class Reconciliation {
     }
 
     /**
-     * Whether no mirror lacks anything. A live mirror without a session, as at the beginning of an epoch, may lack
-     * something.
+     * Returns whether no mirror lacks messages. A live mirror without a session, as at the start of an epoch, may still
+     * lack some.
      */
     private boolean isSynchronised() {
         return inSync.placement().liveMirrorCount() <= inSync.sessions().size()
                 && inSync.sessions().stream().allMatch(session -> session.isCompared && session.missingIds.isEmpty());
     }
 
-    /** A complete mirror does not join while this holds. */
+    /** Sets a condition that prevents a synchronised mirror from joining. */
     void blockJoinsWhile(Predicate<MirrorSession> condition) {
         isJoinBlocked = condition;
     }
 
-    /** Proposes the join of every mirror that is complete. */
+    /** Proposes a join for every mirror that is fully synchronised. */
     void proposeJoins() {
         List<MirrorSession> sessions = inSync.streamingSessions();
         for (int i = 0; i < sessions.size(); i++) {

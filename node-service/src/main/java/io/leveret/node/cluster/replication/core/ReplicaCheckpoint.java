@@ -19,17 +19,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a replica at one moment, for the journal. A restart reads it in place of all records before it. The
- * bodies of messages stay in their records. A checkpoint also stores the uncommitted events and how to undo them,
- * because a Truncated record may follow it. Transient messages are left out: after a restart those that were live are
- * unknown, and those that were settled are known, as if the records had been read.
+ * A snapshot of a replica's state for the journal. Recovery reads it instead of all earlier records. Message bodies
+ * stay in their own records. A checkpoint includes the uncommitted events and their undo information, because a
+ * Truncated record may follow it. Transient messages are omitted: after a restart, the live ones are unknown and the
+ * settled ones are known, just as if the records had been replayed.
  *
  * <pre>
  * checkpoint = version(1) end baseEnd ends known dedupe live tail
  * live       = count entry…
  * tail       = count event…
  * event      = length record flags(1) highestBefore [resentBefore] [learned] [epoch resent copies] removed
- *              the record is without the header and body of its message
+ *              the record excludes the header and body of its message
  * removed    = count entry…
  * </pre>
  */
@@ -72,7 +72,7 @@ public final class ReplicaCheckpoint {
         });
     }
 
-    /** What is written now, in arrays of a bounded size. */
+    /** Serializes the content immediately, into arrays of bounded size. */
     private static List<byte[]> serializeToChunks(Consumer<RecordWriter> serializer) {
         List<byte[]> chunks = new ArrayList<>(1);
         RecordWriter out = new RecordWriter(CHUNK_BYTES, chunk -> {
@@ -85,24 +85,21 @@ public final class ReplicaCheckpoint {
         return chunks;
     }
 
-    /**
-     * The checkpoint of a state as it is now. This takes little time also for a long queue, because the messages are
-     * written later.
-     */
+    /** Captures the current state. This is fast even for a long queue, because the messages are serialized later. */
     public static ReplicaCheckpoint of(ReplicaState state) {
         return new ReplicaCheckpoint(state);
     }
 
-    /** The positions from..until (exclusive) of the messages that were live. Any thread. */
+    /** Returns the journal positions of the live messages in [from, until). May be called from any thread. */
     public long[] positionsIn(long from, long until) {
         return live.positionsIn(from, until);
     }
 
     /**
-     * Writes the checkpoint. Any thread, also while the state changes, and any number of times with the same result.
+     * Writes the checkpoint. May be called repeatedly and from any thread, even while the state changes.
      *
-     * @param sink gets one piece after the other, because the whole may be larger than memory; each is valid during the
-     *     call only
+     * @param sink receives the checkpoint in chunks, because it may not fit into memory; each chunk is only valid
+     *     during the call
      */
     public void write(Consumer<ByteBuffer> sink) {
         RecordWriter out = new RecordWriter(CHUNK_BYTES, sink);
@@ -119,7 +116,7 @@ public final class ReplicaCheckpoint {
         out.flush();
     }
 
-    /** The known ids without those of transient messages. */
+    /** Returns the known ids, excluding those of live transient messages. */
     private IdRangeSet durableKnownIds() {
         if (!hasTransients) {
             return knownIds;
@@ -158,7 +155,7 @@ public final class ReplicaCheckpoint {
                 | (tailEvent.isPublishIdAdded ? IS_PUBLISH_ID_ADDED : 0)
                 | (newlyKnownIds.isEmpty() ? 0 : HAS_NEWLY_KNOWN_IDS)
                 | (tailEvent.freezeState == null ? 0 : HAS_FREEZE_STATE));
-        // -1 says that the channel was new.
+        // Offset by one, because -1 marks a new channel.
         out.putVarint(tailEvent.previousHighestNumber + 1);
         if (tailEvent.previousResentId != null) {
             out.putId(tailEvent.previousResentId);
@@ -175,16 +172,16 @@ public final class ReplicaCheckpoint {
     }
 
     /**
-     * A state that is being read back. Call {@link #supplyPosition} for each older record with a message: the message gets its
-     * position. Then the later records can be applied.
+     * A state that is being recovered. Call {@link #supplyPosition} for each earlier record that has a message, to
+     * supply its position. The later records can then be applied.
      */
     public static final class Restored {
         private final ReplicaState state;
         private final Map<MessageId, TailEvent> eventsByRemovedId = new HashMap<>();
 
         /**
-         * @param in what {@link ReplicaCheckpoint#write} gave, and nothing after it
-         * @throws CodecException when it is no checkpoint
+         * @param in exactly the output of {@link ReplicaCheckpoint#write}
+         * @throws CodecException if the input is not a valid checkpoint
          */
         public Restored(RecordReader in) {
             int version = in.getByte();
@@ -201,7 +198,7 @@ public final class ReplicaCheckpoint {
                     EpochEndIndexes.read(in),
                     in.getRanges(),
                     DedupeTables.read(in));
-            // One by one, as they were written. There may be more than an int can count.
+            // Read the entries one at a time, since their number may overflow an int.
             for (long remaining = in.getVarint(); remaining > 0; remaining--) {
                 state.queue().live().add(ReplicaRecordCodec.readEntry(in));
             }
@@ -218,7 +215,7 @@ public final class ReplicaCheckpoint {
             return state;
         }
 
-        /** The journal holds the message at this position. @return whether the state needs it */
+        /** Supplies the journal position of a message. Returns whether the state needs the message. */
         public boolean supplyPosition(MessageId id, long position) {
             if (state.queue().live().setPosition(id, position)) {
                 return true;

@@ -4,18 +4,18 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * The difference between a leader and a mirror or a passive copy, in one range of ids. Pure.
+ * The difference between a leader and a mirror or passive queue within one range of ids. Deterministic.
  *
- * @param to where the compared range ends; earlier than asked if the leader has too many runs in it
+ * @param to the end of the compared range; earlier than requested if the leader's ids are too fragmented
  * @param missing the messages that only the leader has
  * @param surplus the messages that only the other side has
- * @param known the ids of the range that the leader knows
+ * @param known the ids in the range that are live or settled on the leader
  */
 public record ReplicaDiff(MessageId to, IdRangeSet missing, IdRangeSet surplus, IdRangeSet known) {
-    /** The most runs in one range. That is some 30 kB, and little enough work not to delay the queue. */
+    /** Maximum number of id ranges per comparison: about 30 kB, and too little work to delay the queue. */
     public static final int MAX_ID_RANGES = 4096;
 
-    /** @param remoteIds the messages of the other side from..to */
+    /** @param remoteIds the ids that are live on the other side between {@code from} and {@code to} */
     public static ReplicaDiff of(ReplicaState leader, MessageId from, MessageId to, IdRangeSet remoteIds) {
         IdRangeSet leaderIds = leader.liveIds(from, to);
         MessageId end = to;

@@ -5,64 +5,64 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.List;
 
 /**
- * A message between the leader and a mirror of one queue: see docs/internals/replication.md, "Mirror and leader". The
- * frame around it names the incarnation of the queue.
+ * A message between a queue's leader and one of its mirrors. See docs/internals/replication.md, "Mirror and leader".
+ * The enclosing frame carries the queue's incarnation.
  *
  * <pre>
- * member of the in-sync set:   Hello ──►  ◄── Adopt, Events…            Answer… ──►
- * any other:                   Hello ──►  ◄── CutBegin, Events…
- *                              Held ──►   ◄── Compared                  (range by range)
- *                                         ◄── Backfill… , Drop          Answer… ──►
- * abandoned, before its cut:   Hello ──►  ◄── Survey
- *                              Held ──►   ◄── Want    Brought ──►       (range by range), then as any other
- * too slow a mirror:           Hello ──►  ◄── Ended
+ * in-sync replica:        Hello ──►  ◄── Adopt, Events…           ReplicationAck… ──►
+ * any other mirror:       Hello ──►  ◄── CutBegin, Events…
+ *                         Held ──►   ◄── Compared                 (range by range)
+ *                                    ◄── Backfill… , Drop         ReplicationAck… ──►
+ * abandoned, before cut:  Hello ──►  ◄── Survey
+ *                         Held ──►   ◄── MergeRequest             MergeResponse ──► (range by range)
+ * slow mirror:            Hello ──►  ◄── Ended
  * </pre>
  *
- * These messages must arrive in the order in which they were sent. Only a {@link Backfill} may arrive after later ones.
+ * Messages must arrive in the order in which they were sent. Only a {@link Backfill} may be overtaken.
  */
 public sealed interface ReplicaMessage {
     /** The epoch of the leader that sends or receives the message. */
     long epoch();
 
-    /** From a mirror to its leader. */
+    /** A message from a mirror to its leader. */
     sealed interface ToLeader extends ReplicaMessage {
         /** The session that the message belongs to. A Hello opens it. */
         SessionId session();
     }
 
-    /** From a leader to a mirror. */
+    /** A message from a leader to a mirror. */
     sealed interface ToMirror extends ReplicaMessage {
-        /** The session that the message belongs to. A mirror accepts only the one of its last Hello. */
+        /** The session that the message belongs to. A mirror only accepts the session of its latest Hello. */
         SessionId session();
     }
 
     /**
-     * Names a session.
+     * Identifies a session.
      *
-     * @param boot of the mirror's node
-     * @param generation of the mirror
-     * @param helloNumber 1, 2, 3 … within the boot: never used again
+     * @param boot the boot number of the mirror's node
+     * @param generation the mirror's generation
+     * @param helloNumber the sequence number of the Hello, starting at 1 and unique within the boot
      */
     record SessionId(long boot, long generation, long helloNumber) {}
 
     /**
-     * The mirror asks for a session.
+     * Requests a session.
      *
-     * @param epochEnds which events it has applied
-     * @param baseEnd its last event that it knows to be committed
-     * @param tail the events after it
+     * @param epochEnds the events that the mirror has applied
+     * @param baseEnd the mirror's last event that is known to be committed
+     * @param tail the ids of the events after that one
      */
     record Hello(long epoch, SessionId session, EpochEndIndexes epochEnds, MessageId baseEnd, IdRangeSet tail)
             implements ToLeader {}
 
-    /** A member keeps events up to the point and undoes the rest; the leader's events follow. */
+    /** Instructs an in-sync replica to undo its events after {@code truncationPoint}. The leader's events follow. */
     record Adopt(long epoch, SessionId session, MessageId truncationPoint, MessageId committed) implements ToMirror {}
 
     /**
-     * The mirror is cut. It gets all events after {@code end}, and older messages are compared. The mirror begins with
-     * a Held.
+     * Starts synchronising a mirror. It receives all events after {@code end}, and replies with a Held so that older
+     * messages can be compared.
      *
-     * @param transientDuplicates ids that the leader knows only while it holds a transient duplicate
+     * @param transientDuplicates the ids that are only known to the leader while it holds a transient duplicate
      */
     record CutBegin(
             long epoch,
@@ -74,21 +74,21 @@ public sealed interface ReplicaMessage {
             IdRangeSet transientDuplicates)
             implements ToMirror {}
 
-    /** Merge-back: the mirror must show what it holds up to {@code end}, before it is cut. */
+    /** Starts a merge: the abandoned replica must report its ids up to {@code end} before it is cut. */
     record Survey(long epoch, SessionId session, MessageId end) implements ToMirror {}
 
-    /** Events in their order. Without any it only tells how far the log is committed. */
+    /** A batch of events in log order. An empty batch only carries the commit point. */
     record Events(long epoch, SessionId session, MessageId committed, List<ReplicaRecord.Event> events)
             implements ToMirror {}
 
-    /** The ids in from..to that are live on the mirror, and those that it knows. */
+    /** Reports the mirror's live and known ids in a range. */
     record Held(long epoch, SessionId session, MessageId from, MessageId to, IdRangeSet live, IdRangeSet known)
             implements ToLeader {}
 
     /**
-     * The answer to a Held. It may end before the range of the Held does.
+     * The response to a Held. It may cover only the first part of the reported range.
      *
-     * @param controlNumber counts Compared, Backfill and Drop of the session
+     * @param controlNumber the sequence number among the session's Compared, Backfill and Drop messages
      */
     record Compared(
             long epoch,
@@ -100,10 +100,10 @@ public sealed interface ReplicaMessage {
             IdRangeSet known)
             implements ToMirror {}
 
-    /** Merge-back: the leader asks for messages. Without ids, the range up to {@code to} is done. */
+    /** Requests messages for a merge. An empty set of ids means that the range up to {@code to} is complete. */
     record MergeRequest(long epoch, SessionId session, MessageId to, IdRangeSet ids) implements ToMirror {}
 
-    /** Merge-back: messages that the leader asked for. A covered id whose message is missing here has none. */
+    /** The messages requested for a merge. The replica has no message for any other id in {@code coveredIds}. */
     record MergeResponse(long epoch, SessionId session, IdRangeSet coveredIds, List<MessageCopy> copies)
             implements ToLeader {}
 
@@ -111,23 +111,24 @@ public sealed interface ReplicaMessage {
     record Backfill(long epoch, SessionId session, long controlNumber, List<MessageCopy> copies) implements ToMirror {}
 
     /**
-     * Messages that an abandoned replica has and the leader does not. It kept them until everything was safe elsewhere.
+     * Instructs a formerly abandoned replica to drop the messages that the leader does not have, now that the merge is
+     * safely stored.
      */
     record Drop(long epoch, SessionId session, long controlNumber, IdRangeSet ids) implements ToMirror {}
 
     /**
-     * The leader has ended the session, because the mirror leaves too much unanswered. The mirror has received
-     * everything that was sent before, and asks for a new session.
+     * Ends the session of a mirror with too many unacknowledged events. On receipt, the mirror has everything that was
+     * sent earlier, and requests a new session.
      */
     record Ended(long epoch, SessionId session) implements ToMirror {}
 
     /**
-     * How far the mirror has received the log, and has it on disk.
+     * Acknowledges how much of the log the mirror has received and has on disk.
      *
-     * @param received the last event that it has received
-     * @param durable the last event that it has on disk; ZERO until the beginning of the session is on disk
-     * @param controlCount how many control messages of the session it has received
-     * @param durableControlCount how many of them it has on disk
+     * @param received the last event received
+     * @param durable the last event on disk, or ZERO until the start of the session is on disk
+     * @param controlCount the number of control messages received in this session
+     * @param durableControlCount the number of those that are on disk
      */
     record ReplicationAck(
             long epoch,

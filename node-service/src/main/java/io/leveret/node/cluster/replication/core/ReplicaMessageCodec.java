@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of {@link ReplicaMessage}s inside a peer frame.
+ * Encodes {@link ReplicaMessage}s inside a peer frame.
  *
  * <pre>
  * message = type(1) epoch session …        session = boot generation hello, all varints
@@ -38,14 +38,13 @@ public final class ReplicaMessageCodec {
 
     private ReplicaMessageCodec() {}
 
-    /** The whole message. */
     public static byte[] encode(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
         encodeToBuffers(message).forEach(out::putBuffer);
         return out.toByteArray();
     }
 
-    /** The whole message, in parts that wrap the bodies of a backfill or merge instead of copying them. */
+    /** Encodes a message as a list of buffers, which wrap the bodies of a backfill or merge without copying them. */
     public static List<ByteBuffer> encodeToBuffers(ReplicaMessage message) {
         RecordWriter out = new RecordWriter(128);
         write(out, message);
@@ -68,9 +67,9 @@ public final class ReplicaMessageCodec {
     }
 
     /**
-     * Adds a record and its length to the parts of a frame. The body of its message becomes the last part.
+     * Adds a length-prefixed record to the buffers of a frame. The message body becomes the last buffer.
      *
-     * @param head from {@link ReplicaRecordCodec#writeHead}; it is copied
+     * @param head the output of {@link ReplicaRecordCodec#writeHead}, which is copied
      * @return the length of the record
      */
     public static int addRecord(List<ByteBuffer> buffers, ByteBuffer head, @Nullable Message message) {
@@ -89,7 +88,7 @@ public final class ReplicaMessageCodec {
         return size;
     }
 
-    /** Writes a message of events up to its events: each follows as its length (varint) and its record. */
+    /** Writes the start of an Events message. Each event must follow as a varint length and a record. */
     public static void writeEventsHead(
             RecordWriter out, long epoch, SessionId session, MessageId committed, int count) {
         writePrefix(out, EVENTS, epoch, session);
@@ -197,12 +196,12 @@ public final class ReplicaMessageCodec {
         return copies;
     }
 
-    /** Reads one message. @throws CodecException when the bytes are not one */
+    /** Decodes one message. Throws {@link CodecException} if the bytes are invalid. */
     public static ReplicaMessage decode(byte[] bytes, int offset, int length) {
         return decode(new RecordReader(bytes, offset, length));
     }
 
-    /** Reads one message that takes all bytes of the reader. */
+    /** Decodes one message, which must consume all of the reader's bytes. */
     public static ReplicaMessage decode(RecordReader in) {
         int type = in.getByte();
         long epoch = in.getVarint();

@@ -4,25 +4,24 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.queue.core.LiveMessage;
 import java.util.List;
 
-/** What every replica asks of the node around it. All methods are called on the queue's executor and must not block. */
+/** The side effects that a replica delegates to its node. Called on the queue's executor; must not block. */
 public interface ReplicaOutput {
     /**
-     * Appends a record to the journal, behind everything that this replica appended before. {@link
-     * ReplicaState#markDurable} must be told how many of the appended records are on disk. The position of a message must
-     * be given to the live messages of the state. Not called for queues that are not durable, nor for transient
-     * messages.
+     * Appends a record to the replica's journal stream. The implementation must report the number of records on disk to
+     * {@link ReplicaState#markDurable}, and must set the journal position of each live message. Not called for
+     * non-durable queues or transient messages.
      */
     void append(ReplicaRecord record);
 
-    /** This replica does not need the message any more. Its record may be removed. */
+    /** Called when the replica no longer needs a message, so that its record may be reclaimed. */
     void onReleased(LiveMessage entry);
 
-    /** Sends a message to another replica, behind all that was sent to it before. */
+    /** Sends a message to another replica, after everything that was sent to it earlier. */
     void send(int node, ReplicaMessage message);
 
     /**
-     * Reads messages that the leader wants for a merge, and gives them to {@link MirrorCore#onBodiesRead}, in this call
-     * or later.
+     * Reads the messages that the leader has requested for a merge, and passes them to {@link MirrorCore#onBodiesRead},
+     * synchronously or asynchronously.
      */
     default void readForMerge(ReplicaMessage.SessionId session, IdRangeSet coveredIds, List<LiveMessage> messages) {
         throw new IllegalStateException("only a mirror reads messages for a merge");

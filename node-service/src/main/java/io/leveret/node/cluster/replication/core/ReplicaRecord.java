@@ -7,39 +7,39 @@ import io.leveret.node.broker.queue.core.QueueEvent;
 import java.util.List;
 
 /**
- * A change of a replica. The state of a replica is the result of its records in their order. One encoding ({@link
- * ReplicaRecordCodec}) serves the journal, the stream to the mirrors, backfill and recovery.
+ * A change to a replica. A replica's state is the result of applying its records in order. The same encoding
+ * ({@link ReplicaRecordCodec}) is used for the journal, the stream to the mirrors, backfill and recovery.
  *
- * <p>The leader numbers {@link Event}s, and they are the same on every replica. {@link Local} records say what one
- * replica did to be like its leader, or what it needs after a restart.
+ * <p>{@link Event}s are numbered by the leader and are identical on every replica. {@link Local} records describe what
+ * one replica did to match its leader, or what it needs after a restart.
  */
 public sealed interface ReplicaRecord {
 
-    /** A change that the leader of an epoch decided. Replicas apply events in the order of their ids. */
+    /** A change made by the leader of an epoch. Replicas apply events in id order. */
     sealed interface Event extends ReplicaRecord {
         MessageId id();
     }
 
-    /** A record of one replica alone. */
+    /** A record that is specific to one replica. */
     sealed interface Local extends ReplicaRecord {}
 
-    /** A message was published, or messages were settled. A purge is a {@link Purged}, which has more fields. */
+    /** A publish or a settlement. Purges use {@link Purged}, which has additional fields. */
     record Queued(MessageId id, QueueEvent event) implements Event {}
 
     /**
-     * The queue was purged. All ids below this one are known from now on, so that no merge brings a purged message
-     * back.
+     * A purge of the queue. All lower ids become known, so that a merge cannot resurrect a purged message.
      *
-     * @param event the messages that left
-     * @param excludedIds the messages that stay because they are out for delivery; a mirror that lacks one of them still has
-     *     to get it. In a pair of clusters, also the ids that only the other cluster may have
+     * @param event the messages that were removed
+     * @param excludedIds the messages that remain because they are out for delivery, which a mirror that lacks them
+     *     must still receive. In a cluster pair, this includes the ids that only the other cluster may have.
      */
     record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet excludedIds) implements Event {}
 
     /**
-     * A message that a lossy promotion had left behind is back in its old place.
+     * Puts a message that a lossy promotion left behind back into its original position.
      *
-     * @param isFromActive the message comes from the active cluster instead, which decides even if it was settled here
+     * @param isFromActive whether the message comes from the active cluster instead, in which case it is added even if
+     *     it was settled locally
      */
     record Merged(MessageId id, MessageCopy copy, boolean isFromActive) implements Event {
         public Merged(MessageId id, MessageCopy copy) {
@@ -48,93 +48,91 @@ public sealed interface ReplicaRecord {
     }
 
     /**
-     * Another replica knows these ids to be settled, and the leader never had them. They must not be merged from a
-     * third replica.
+     * Marks ids that the leader never had as settled, as reported by another replica. This prevents them from being
+     * merged from a third replica.
      */
     record SettledElsewhere(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
-     * Another replica has transient messages of this queue under these ids, and the leader has them under others. The
-     * ids are known only as long as the leader's messages are here: a restart loses both. Not journalled.
+     * Marks the ids under which another replica has transient messages that the leader has under different ids. Not
+     * journalled, because a restart also loses the leader's messages, and the ids must then be unknown again.
      */
     record TransientDuplicates(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
-     * The first event after a lossy promotion. From here on the dedupe tables keep every entry with an older id,
-     * whatever the floors say.
+     * The first event after a lossy promotion. From then on, the dedupe tables retain all entries with older ids,
+     * regardless of the floors.
      *
-     * @param lossyEpoch the epoch that began with the promotion
+     * @param lossyEpoch the epoch that the promotion started
      */
     record Freeze(MessageId id, long lossyEpoch) implements Event {}
 
     /**
-     * Every replica is in sync and none is abandoned. The freeze ends, and the queue forgets which publishes were
-     * resent.
+     * Ends the freeze and clears the record of resent publishes, once every replica is in sync and none is abandoned.
      */
     record Thaw(MessageId id) implements Event {}
 
     /**
-     * The leader announces a planned move and delivers nothing from here on, or it takes the announcement back. Not
-     * journalled, because the announcement does not count after a restart.
+     * Announces a planned move, after which the leader stops delivering, or cancels the announcement. Not journalled,
+     * because an announcement is invalid after a restart.
      *
-     * @param isStart false: the announcement is taken back
+     * @param isStart false if the announcement is cancelled
      * @param plannedSinceEpoch see {@link Handover#plannedSinceEpoch()}
-     * @param isSyncRequested whether sync_queue was asked for and is not done
-     * @param delivered the messages in the queue that this leader or an earlier one has delivered; it may name more
+     * @param isSyncRequested whether sync_queue was requested and has not finished
+     * @param delivered a superset of the queued messages that this leader or an earlier one has delivered
      */
     record MoveAnnounced(
             MessageId id, boolean isStart, long plannedSinceEpoch, boolean isSyncRequested, IdRangeSet delivered)
             implements Event {}
 
-    /** A publish came again whose message is in the queue. Another replica may have a duplicate of the message. */
+    /** Records that an accepted publish was resent, so another replica may have a duplicate of its message. */
     record Resent(MessageId id, PublishId publishId, MessageId acceptedId) implements Event {}
 
     /**
-     * The channel publishes no more.
+     * Records that a channel has closed.
      *
-     * @param isLost whether its node restarted: its last publishes may have reached other leaders, too
+     * @param isLost whether its node restarted, in which case its last publishes may also have reached other leaders
      */
     record ChannelClosed(MessageId id, ChannelKey channel, boolean isLost) implements Event {}
 
     /**
-     * Dead letters have left their source for good. No copy of them comes again.
+     * Records that dead letters have permanently left their source, and will not be resent.
      *
-     * @param source the incarnation of the source
-     * @param floor all messages of the source below this id have left it, too
+     * @param source the incarnation of the source queue
+     * @param floor the id below which all messages have left the source as well
      */
     record DeadLettersSettled(MessageId id, long source, MessageId floor, IdRangeSet deadLetters) implements Event {}
 
     /**
-     * The publishes of transient messages that the next event settles. They are in no other record, and their origins
-     * may send them again.
+     * Lists the publishes of the transient messages that the next event settles. No other record contains them, and
+     * their origins may still resend them.
      */
     record SettledTransients(List<Publish> publishes) implements Local {
-        /** One publish; {@code isResent} when it came more than once. */
         record Publish(PublishId publishId, MessageId id, boolean isResent) {}
     }
 
-    /** All events up to the point are committed. A restart need not be able to undo them. */
+    /** Marks all events up to {@code lastEvent} as committed, so recovery need not keep their undo information. */
     record Committed(MessageId lastEvent) implements Local {}
 
-    /** The events after the point were undone, because the new leader does not have them. */
+    /** Records that the events after {@code lastEvent} were undone, because the new leader does not have them. */
     record Truncated(MessageId lastEvent) implements Local {}
 
     /**
-     * The replica was cut: it took over the ends and the dedupe tables of its leader, and everything that it held
-     * became base. Its messages are compared from here on.
+     * Records the start of a cut: the replica took over its leader's epoch ends and dedupe tables, and its tail became
+     * part of its base. Its messages are compared next.
      *
-     * @param end the last event of the leader
+     * @param end the leader's last event
      */
     record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables) implements Local {}
 
     /**
-     * A range of ids was compared with the leader.
+     * The result of comparing a range of ids with the leader.
      *
-     * @param idsToDrop messages that this replica has and the leader does not
-     * @param known the ids of the range that the leader knows, without the messages that this replica lacks
+     * @param idsToDrop the messages that this replica has and the leader does not
+     * @param known the ids in the range that are known to the leader, excluding the messages that this replica lacks
      */
     record Cut(MessageId from, MessageId to, IdRangeSet idsToDrop, IdRangeSet known) implements Local {}
 
-    /** A message arrived that this replica lacked. */
+    /** Adds a message that this replica lacked. */
     record Backfilled(MessageCopy copy) implements Local {}
 }

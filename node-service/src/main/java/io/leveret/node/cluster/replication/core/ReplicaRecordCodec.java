@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of a replica's records, for the journal, the stream to mirrors, backfill and recovery. A record does not
- * contain its own length. All numbers are varints unless said otherwise; an id is epoch, index.
+ * Encodes a replica's records for the journal, the stream to the mirrors, backfill and recovery. A record does not
+ * contain its own length. All numbers are varints unless noted otherwise, and an id is an epoch followed by an index.
  *
  * <pre>
  * record = type(1) …                                  type is the journal's record type, too
@@ -73,7 +73,7 @@ public final class ReplicaRecordCodec {
 
     private ReplicaRecordCodec() {}
 
-    /** The record's type: the first byte of its encoding. */
+    /** Returns the record's type, which is the first byte of its encoding. */
     public static int type(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued) {
             return queued.event() instanceof QueueEvent.Published ? PUBLISHED : QUEUED;
@@ -111,7 +111,7 @@ public final class ReplicaRecordCodec {
         return BACKFILLED;
     }
 
-    /** The message whose header and body, in this order, end the record; null if there is none. */
+    /** Returns the message whose header and body form the end of the encoded record, or null if there is none. */
     public static @Nullable Message messageOf(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             return published.message();
@@ -126,8 +126,8 @@ public final class ReplicaRecordCodec {
     /**
      * Writes the record without the header and body of its message.
      *
-     * @return how many of the written bytes {@link #decodeEntry} needs to describe the message, from the first one; 0 if
-     *     there is no message
+     * @return the length of the prefix that {@link #decodeEntry} needs to describe the message, or 0 if there is no
+     *     message
      */
     public static int writeHead(RecordWriter out, ReplicaRecord record) {
         int start = out.length();
@@ -218,7 +218,7 @@ public final class ReplicaRecordCodec {
         }
     }
 
-    /** Writes the whole record. */
+    /** Writes the complete record, including its message. */
     static void write(RecordWriter out, ReplicaRecord record) {
         writeHead(out, record);
         Message message = messageOf(record);
@@ -228,17 +228,16 @@ public final class ReplicaRecordCodec {
         }
     }
 
-    /** The whole record. */
     public static byte[] encode(ReplicaRecord record) {
         RecordWriter out = new RecordWriter(128);
         write(out, record);
         return out.toByteArray();
     }
 
-    /** Reads one record. @throws CodecException when the bytes are not one */
+    /** Decodes one record. Throws {@link CodecException} if the bytes are invalid. */
     public static ReplicaRecord decode(ByteBuffer buffer) {
         if (buffer.hasArray()) {
-            // A large record. One more copy may be too much for a heap that was lowered since it was written.
+            // Decode in place. Copying a large record could exhaust a heap that was reduced since it was written.
             RecordReader in =
                     new RecordReader(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
             buffer.position(buffer.limit());
@@ -249,7 +248,7 @@ public final class ReplicaRecordCodec {
         return decode(new RecordReader(bytes));
     }
 
-    /** Reads one record that takes all bytes of the reader. */
+    /** Decodes one record, which must consume all of the reader's bytes. */
     static ReplicaRecord decode(RecordReader in) {
         int type = in.getByte();
         ReplicaRecord record;
@@ -344,7 +343,7 @@ public final class ReplicaRecordCodec {
                 event.expiresAtMillis());
     }
 
-    /** The message that the record brings, for another replica; null if it brings none. */
+    /** Returns the record's message in a form that can be sent to another replica, or null if it has none. */
     public static @Nullable MessageCopy copyOf(ReplicaRecord record) {
         if (record instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published event) {
             return new MessageCopy(
@@ -412,10 +411,7 @@ public final class ReplicaRecordCodec {
                 id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, messageFlags, priority, deadline, null);
     }
 
-    /**
-     * Reads the bytes that {@link #writeHead} counted: type and entry. The header and body of the message stay in the
-     * journal.
-     */
+    /** Decodes the prefix whose length {@link #writeHead} returned: the type and the entry, without the message. */
     public static LiveMessage decodeEntry(ByteBuffer metadata) {
         byte[] bytes = new byte[metadata.remaining()];
         metadata.get(bytes);

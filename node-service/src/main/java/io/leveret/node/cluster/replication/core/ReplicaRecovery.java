@@ -9,18 +9,18 @@ import io.leveret.node.cluster.replication.core.ReplicaRecord.Event;
 import java.util.function.Consumer;
 
 /**
- * Rebuilds the state of a replica from its journal after a restart. Begin with an empty state, or with the one of a
- * {@link ReplicaCheckpoint}; apply each later record in the order of appends; then finish.
+ * Rebuilds a replica's state from its journal after a restart. Start with an empty state or a
+ * {@link ReplicaCheckpoint}, apply each later record in append order, then call {@link #finish}.
  *
- * <p>A {@link ReplicaRecord.Truncated} undoes events that were not committed when it was written. So an event stays in
- * the tail, with what undoes it, until a {@link ReplicaRecord.Committed} says that it is committed. The tail holds no
- * headers and bodies of messages. Bound: the tail that the replica had before the restart, and some {@link
- * ReplicaState#COMMIT_RECORD_INTERVAL} events more.
+ * <p>A {@link ReplicaRecord.Truncated} undoes events that were uncommitted when it was written. An event therefore
+ * stays in the tail, with its undo information, until a {@link ReplicaRecord.Committed} covers it. The tail holds no
+ * message headers or bodies. Bound: the replica's tail before the restart, plus about
+ * {@link ReplicaState#COMMIT_RECORD_INTERVAL} events.
  */
 public final class ReplicaRecovery {
     private static final Consumer<LiveMessage> NO_OP = entry -> {};
 
-    /** The longest tail that a recovery of format 1 could undo. */
+    /** The longest tail that recovery could undo in format 1. */
     private static final int MAX_V1_TAIL_EVENTS = 1 << 17;
 
     private ReplicaRecovery() {}
@@ -28,8 +28,8 @@ public final class ReplicaRecovery {
     /**
      * Applies the next record.
      *
-     * @param position where the journal holds it
-     * @throws CodecException when the record cannot follow those before it
+     * @param position the record's position in the journal
+     * @throws CodecException if the record is inconsistent with the preceding ones
      */
     public static void apply(ReplicaState state, ReplicaRecord record, long position) {
         if (record instanceof Event event) {
@@ -64,7 +64,7 @@ public final class ReplicaRecovery {
         state.tail().getLast().stripMessage();
     }
 
-    /** Bounds the tail after a record of format 1, which had no {@link ReplicaRecord.Committed}. */
+    /** Limits the tail after a format 1 record, since that format had no {@link ReplicaRecord.Committed}. */
     public static void commitOldest(ReplicaState state) {
         if (state.tailSize() > MAX_V1_TAIL_EVENTS) {
             state.commit(state.tail().getFirst().event.id(), NO_OP, event -> {});
@@ -82,8 +82,8 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * A record that cannot follow those before it, because some of them are lost. Takes over its message, if it has one
-     * that the state does not know.
+     * Salvages the message, if any and if unknown, from a record that cannot be applied because earlier records are
+     * lost.
      */
     public static void salvage(ReplicaState state, ReplicaRecord record, long position) {
         MessageCopy copy = ReplicaRecordCodec.copyOf(record);
@@ -93,9 +93,9 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * Takes over a message that is newer than the last readable checkpoint. Nothing tells whether it was settled since.
+     * Salvages a message that is newer than the last readable checkpoint. It may have been settled since.
      *
-     * @return whether the state did not know the message
+     * @return whether the state now refers to this record
      */
     public static boolean salvage(ReplicaState state, LiveMessage entry, long position) {
         if (state.knownIds().contains(entry.id())) {
@@ -106,10 +106,10 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * All records were read. A restarted replica is not a member, so no leader will truncate what it has.
+     * Completes the recovery and commits the tail. A restarted replica is not in sync, so no leader will truncate it.
      *
-     * @return messages of the checkpoint whose records are unreadable; the replica does not know them any more, so
-     *     another one can send them
+     * @return the checkpoint's messages whose records are unreadable; they become unknown, so that another replica can
+     *     resend them
      */
     public static IdRangeSet finish(ReplicaState state) {
         state.commit(state.end(), NO_OP, event -> {});
@@ -123,7 +123,7 @@ public final class ReplicaRecovery {
             }
         });
         if (lastId[0].compareTo(state.end()) > 0) {
-            // The events behind the lost checkpoint are gone, and mirrors are compared up to the end.
+            // The events after the lost checkpoint are gone. Raise the end, since comparisons only go that far.
             state.advanceEnd(lastId[0]);
         }
         live.removeAll(unreadableIds, NO_OP);

@@ -5,12 +5,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The placement of one queue as metadata records it, in the form that its replicas need, and the boots of all nodes.
- * Nodes are named by the numbers that metadata gave them.
+ * A queue's placement in the form that its replicas need, together with the boot numbers of all nodes. Nodes are
+ * identified by their numbers in the metadata.
  *
- * @param leader the number of the leading node, or {@link #NO_NODE}
- * @param lossyEpoch the epoch in which messages may have been left behind; 0: none
- * @param boots the boot of every node that metadata knows
+ * @param leader the leader's node number, or {@link #NO_NODE}
+ * @param lossyEpoch the epoch started by a lossy promotion, or 0 if there is none
+ * @param boots the boot number of every node in the metadata
  */
 public record ReplicaSet(
         long incarnation,
@@ -21,14 +21,14 @@ public record ReplicaSet(
         long lossyEpoch,
         List<Replica> replicas,
         Map<Integer, Long> boots) {
-    /** No node leads. */
+    /** The node number that represents the absence of a leader. */
     public static final int NO_NODE = -1;
 
-    /** One replica, in sync or not, with the state of its node. */
+    /** One replica and the state of its node. */
     public record Replica(
             int node, long boot, boolean isLive, long generation, boolean isInSync, boolean isAbandoned) {}
 
-    /** The replica on this node, or null. */
+    /** Returns the replica on the given node, or null. */
     public @Nullable Replica replica(int node) {
         for (Replica replica : replicas) {
             if (replica.node() == node) {
@@ -63,7 +63,7 @@ public record ReplicaSet(
         return replicas.stream().anyMatch(Replica::isAbandoned);
     }
 
-    /** Whether every replica is in sync and none is abandoned. */
+    /** Returns whether every replica is in sync and none is abandoned. */
     boolean isFullyInSync() {
         return replicas.stream().allMatch(replica -> replica.isInSync() && !replica.isAbandoned());
     }

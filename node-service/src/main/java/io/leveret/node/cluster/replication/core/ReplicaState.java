@@ -15,37 +15,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one replica of a queue, the leader's or a mirror's. It is the result of {@link ReplicaRecord}s in their
+ * The state of one replica of a queue, whether leader or mirror. It is the result of applying {@link ReplicaRecord}s in
  * order. The terms are explained in docs/internals/replication.md, "The log and the state of a replica".
  *
  * <pre>
  * live     the messages in the queue
  * known    the ids that are live or settled; any other id is unknown
- * ends     for each epoch the last event that was applied
- * dedupe   the publishes that were accepted
- * tail     the events that are not known to be committed, newest last, each with what undoes it
- * base     the state without the tail; it is never undone
+ * ends     the last applied event of each epoch
+ * dedupe   the accepted publishes
+ * tail     the events that are not known to be committed, newest last, with their undo information
+ * base     the state without the tail, which is never undone
  *
- * apply ──► tail ──commit(point)──► base        tail ──truncate(point)──► undone, newest first
+ * apply ──► tail ──commit(id)──► base        tail ──truncate(id)──► undone, newest first
  * </pre>
  *
- * <b>A restart finds the state of one earlier moment, without the transient messages.</b> The event that published a
- * transient message is not journalled. The records that name the message later are: Settled, Purged, Cut,
- * SettledElsewhere. So after a restart a transient message that was live is unknown, and one that was settled is known.
- * {@code epochEnds} and {@code dedupeTables} may lack the last transient messages. That does no harm: a restarted replica is not a
- * member, so its messages are compared by id, and publishes that it does not hold are accepted again in their order.
+ * <b>A restart recovers a consistent earlier state, minus the transient messages.</b> The publish of a transient
+ * message is not journalled, but later records that refer to it are (Settled, Purged, Cut, SettledElsewhere). After a
+ * restart, a transient message is therefore unknown if it was live, and known if it was settled. {@code epochEnds} and
+ * {@code dedupeTables} may lack the last transient messages. This is harmless: a restarted replica is not in sync, so
+ * its messages are compared by id, and publishes that it lacks are accepted again in order.
  *
- * <p>The id of every event counts as known, also if the event published no message. Otherwise each settle would leave a
- * gap in the set. Events that only make the replica forget something (a floor, the end of a channel, a thaw) take
- * effect when they are committed, and need no undo.
+ * <p>Every event's id counts as known, even if the event published no message, or each settlement would leave a gap in
+ * the set. Events that only discard state (a floor, a channel close, a thaw) take effect when they are committed, and
+ * need no undo.
  *
- * <p>Owned by the queue's executor. Bound of the tail: connections may have only so many publishes unanswered, and each
- * message is settled once.
+ * <p>Owned by the queue's executor. The tail is bounded because connections limit their unconfirmed publishes, and each
+ * message is settled only once.
  */
 public final class ReplicaState {
     /**
-     * The journal gets a {@link ReplicaRecord.Committed} after so many committed events. A restart keeps about so many
-     * committed events in its tail. One small record for a thousand others costs next to nothing.
+     * Number of committed events after which a {@link ReplicaRecord.Committed} is journalled. Recovery keeps about this
+     * many committed events in its tail. At this interval the overhead is negligible.
      */
     static final int COMMIT_RECORD_INTERVAL = 1024;
 
@@ -62,12 +62,12 @@ public final class ReplicaState {
     private DedupeTables dedupeTables;
     private MessageId end;
     private MessageId baseEnd;
-    /** Events committed since the journal was told. */
+    /** Number of events committed since the last commit record was journalled. */
     private int unrecordedCommits;
 
     private ReplicaRecord.@Nullable MoveAnnounced lastMove;
 
-    /** An empty replica. @param isDurable whether the queue is durable; if not, nothing of it is journalled */
+    /** Creates an empty replica. Nothing is journalled for a non-durable queue. */
     public ReplicaState(boolean isDurable) {
         this(isDurable, ProtocolRules.ALL);
     }
@@ -83,7 +83,7 @@ public final class ReplicaState {
                 new DedupeTables());
     }
 
-    /** A state that {@link ReplicaCheckpoint} reads back and then gives its messages and its tail. */
+    /** Used by {@link ReplicaCheckpoint}, which then adds the messages and the tail. */
     ReplicaState(
             boolean isDurable,
             ProtocolRules rules,
@@ -101,7 +101,7 @@ public final class ReplicaState {
         this.dedupeTables = dedupeTables;
     }
 
-    /** The messages of the queue, as the broker uses them. */
+    /** Returns the broker's view of the queue's messages. */
     public QueueState queue() {
         return queue;
     }
@@ -110,22 +110,22 @@ public final class ReplicaState {
         return isDurable;
     }
 
-    /** The last event that was applied. */
+    /** Returns the last applied event. */
     public MessageId end() {
         return end;
     }
 
-    /** The last event that is known to be committed. */
+    /** Returns the last event that is known to be committed. */
     public MessageId baseEnd() {
         return baseEnd;
     }
 
-    /** The first {@code count} records that went to {@link ReplicaOutput#append} are on disk. */
+    /** Marks the first {@code count} records passed to {@link ReplicaOutput#append} as on disk. */
     public void markDurable(long count) {
         durabilityTracker.markDurable(count);
     }
 
-    /** How many records went to {@link ReplicaOutput#append}. */
+    /** Returns the number of records passed to {@link ReplicaOutput#append}. */
     public long appendedCount() {
         return durabilityTracker.appendedCount();
     }
@@ -147,14 +147,14 @@ public final class ReplicaState {
     }
 
     /**
-     * How many messages this replica knows that it lacks: the gaps that its last comparison left. Those that were published
-     * after it lost its leader are not among them.
+     * Returns the number of messages that this replica is known to lack, according to its last comparison. Messages
+     * published after it lost its leader are not counted.
      */
     public long missingCount() {
         return epochEnds.ids().minus(knownIds).size();
     }
 
-    /** The last event on this disk. */
+    /** Returns the last event that is on the local disk. */
     public MessageId durableEnd() {
         return durabilityTracker.durableEnd(end);
     }
@@ -163,12 +163,12 @@ public final class ReplicaState {
         return durabilityTracker.durableCount();
     }
 
-    /** The last announcement of a planned move, or null. */
+    /** Returns the last announcement of a planned move, or null. */
     ReplicaRecord.@Nullable MoveAnnounced lastMove() {
         return lastMove;
     }
 
-    /** The events that are not known to be committed, oldest first. */
+    /** Returns the events that are not known to be committed, oldest first. */
     public ArrayDeque<TailEvent> tail() {
         return tail;
     }
@@ -177,7 +177,6 @@ public final class ReplicaState {
         return tail.size();
     }
 
-    /** The ids of the events in the tail. */
     IdRangeSet tailIds() {
         IdRangeSet ids = new IdRangeSet();
         for (TailEvent event : tail) {
@@ -186,7 +185,7 @@ public final class ReplicaState {
         return ids;
     }
 
-    /** Shows the events of the tail after the point, oldest first. */
+    /** Visits the tail's events after the given id, oldest first. */
     void forEachAfter(MessageId after, Consumer<Event> visitor) {
         for (TailEvent event : tail) {
             if (event.event.id().compareTo(after) > 0) {
@@ -196,7 +195,7 @@ public final class ReplicaState {
     }
 
     /**
-     * Appends a record that was just applied to the journal, unless a restart has no use for it.
+     * Journals a record that was just applied, unless it is not needed after a restart.
      *
      * @param previousEnd the last event before the record was applied
      */
@@ -327,10 +326,10 @@ public final class ReplicaState {
     }
 
     /**
-     * Everything up to the point is committed.
+     * Commits all events up to the given id.
      *
-     * @param onReleased gets each message that cannot come back by a truncation any more
-     * @param onCommitted gets each event that became base
+     * @param onReleased called for each removed message that a truncation can no longer restore
+     * @param onCommitted called for each newly committed event
      */
     void commit(MessageId upTo, Consumer<LiveMessage> onReleased, Consumer<Event> onCommitted) {
         TailEvent first = tail.peekFirst();
@@ -358,8 +357,8 @@ public final class ReplicaState {
     }
 
     /**
-     * The dedupe tables for a replica that is cut. They are without what the tail makes a replica forget: the tail
-     * becomes base there, so that the replica never hears of its commit.
+     * Returns the dedupe tables to send to a mirror that is being cut. The tail's removals are already applied, because
+     * the tail becomes base on that mirror, which therefore never processes its commit.
      */
     DedupeTables dedupeTablesForCut() {
         DedupeTables copy = dedupeTables.copy();
@@ -368,9 +367,9 @@ public final class ReplicaState {
     }
 
     /**
-     * Undoes all events after the point, newest first.
+     * Undoes all events after the given id, newest first.
      *
-     * @param onReleased gets the messages that these events had published
+     * @param onReleased called for each message that those events had published
      */
     public void truncate(MessageId lastRetained, Consumer<LiveMessage> onReleased) {
         TailEvent last = tail.peekLast();
@@ -432,7 +431,7 @@ public final class ReplicaState {
         }
     }
 
-    /** Messages up to this id were found, and nothing of the events that published the last ones. */
+    /** Moves the end forward to cover salvaged messages whose publish events were lost. */
     void advanceEnd(MessageId id) {
         epochEnds.set(id.epoch(), id.index());
         end = id;
@@ -441,7 +440,7 @@ public final class ReplicaState {
 
     // ---- cut, compare, backfill
 
-    /** Everything that the replica holds becomes base. The next event is the one after the leader's end. */
+    /** Moves the whole tail into the base, and continues the log from the leader's end. */
     void startCut(ReplicaRecord.CutBegun cut, Consumer<LiveMessage> onReleased) {
         for (TailEvent event : tail) {
             event.removed.forEach(onReleased);
@@ -457,7 +456,7 @@ public final class ReplicaState {
         lastMove = null;
     }
 
-    /** Applies the result of comparing a range of ids with the leader. The range of a mere drop is empty. */
+    /** Applies the result of comparing a range of ids with the leader. For a plain drop, the range is empty. */
     void applyCut(ReplicaRecord.Cut cut, Consumer<LiveMessage> onReleased) {
         live.removeAll(cut.idsToDrop(), onReleased);
         if (cut.from().compareTo(cut.to()) <= 0) {
@@ -468,10 +467,10 @@ public final class ReplicaState {
     }
 
     /**
-     * Adds a message that this replica lacked. If an event of the tail has settled the message already, the message is
-     * kept with that event, which may be undone.
+     * Adds a message that this replica lacked. If an event in the tail has already settled it, the message is attached
+     * to that event, in case it is undone.
      *
-     * @return false if the message is settled for good, and not needed
+     * @return false if the message is permanently settled and therefore not needed
      */
     public boolean backfill(MessageCopy copy) {
         if (!knownIds.contains(copy.id()) || !rules.isEnabled(ProtocolRule.BACKFILL_SKIPS_KNOWN)) {
@@ -487,17 +486,17 @@ public final class ReplicaState {
         return false;
     }
 
-    /** The ids from..to that are live. */
+    /** Returns the live ids in an inclusive range. */
     public IdRangeSet liveIds(MessageId from, MessageId to) {
         return live.ids(from, to);
     }
 
-    /** Ids that are known only as long as this replica holds a transient duplicate of them. */
+    /** Returns the ids that are only known while this replica holds a transient duplicate of them. */
     IdRangeSet transientDuplicates() {
         return transientDuplicates;
     }
 
-    /** The ids from..to that a restart forgets: live transient messages, and ids known only by duplicates of them. */
+    /** Returns the ids in a range that a restart would lose: live transient messages and their duplicates. */
     IdRangeSet idsLostOnRestart(MessageId from, MessageId to) {
         IdRangeSet ids = transientDuplicates.within(from, to);
         if (live.persistentCount() < live.count()) {
@@ -512,7 +511,7 @@ public final class ReplicaState {
         return ids;
     }
 
-    /** Takes over the leader's ids that are known only by a transient duplicate. */
+    /** Replaces the transient duplicates with those of the leader. */
     void setTransientDuplicates(IdRangeSet leaderIds) {
         transientDuplicates = leaderIds;
     }

@@ -6,31 +6,31 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The origins of restored messages. A restore looks like a source of dead letters that no queue can be, and numbers its
- * messages from 1. So the dedupe tables hold its progress, which is replicated and fsynced together with the messages.
- * Pure. Bound: one entry for each restore into the queue since its last purge.
+ * Assigns publish ids to restored messages. A restore acts as a dead-letter source with an id that no queue can have,
+ * and numbers its messages from 1. The dedupe tables thus record its progress, which is replicated and fsynced together
+ * with the messages. Deterministic. Bound: one entry per restore into the queue since its last purge.
  */
 public final class RestorePublishIds {
-    /** Restores have ids from 0 to below this. Incarnations of queues never reach it. */
+    /** Exclusive upper bound of restore ids. Queue incarnations never reach it. */
     public static final long RESTORE_ID_LIMIT = 1L << 62;
 
     private static final long CHANNEL = 1;
 
     private RestorePublishIds() {}
 
-    /** The origin of the message with this number. */
+    /** Returns the publish id of a restore's message with the given number. */
     public static PublishId of(long restoreId, long number) {
         return new PublishId(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL, number);
     }
 
-    /** How many messages the restore has put into the queue, also if they have left it since. */
+    /** Returns the number of messages that the restore has enqueued, including those that have left since. */
     public static long restoredCount(ReplicaState state, long restoreId) {
         DedupeChannel table =
                 state.dedupeTables().channel(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL);
         return table == null ? 0 : table.highestNumber;
     }
 
-    /** Whether the queue has no message that came after the last one of a restore. */
+    /** Returns whether the queue has no message that is newer than the last message of a restore. */
     public static boolean endsWithRestore(ReplicaState state) {
         return sources(state).stream()
                 .map(source -> state.dedupeTables()

@@ -3,9 +3,9 @@ package io.leveret.node.cluster.replication.core;
 import java.util.List;
 
 /**
- * Chooses the next leader of a planned move and proposes it when {@link PlannedMove} is ready. If placement asked for
- * the move, it named a member of the in-sync set. If the node stops, any member will do. Pure; owned by the queue's
- * executor.
+ * Selects the next leader for a planned move, and proposes it once the {@link PlannedMove} is ready. A move requested
+ * by the placement controller names an in-sync replica. At shutdown, any in-sync replica will do. Deterministic; owned
+ * by the queue's executor.
  */
 public final class SuccessorSelector {
     private final MetadataProposals proposals;
@@ -16,7 +16,7 @@ public final class SuccessorSelector {
         this.proposals = proposals;
     }
 
-    /** The node stops. Ignored if no other replica can lead. */
+    /** Starts a move because the node is stopping. Does nothing if no other replica can lead. */
     public void startShutdownMove(PlannedMove move, long nowNanos) {
         if (!candidates(move).isEmpty()) {
             isStopping = true;
@@ -24,7 +24,7 @@ public final class SuccessorSelector {
         }
     }
 
-    /** Placement wants that node. Ignored if it cannot lead. */
+    /** Starts a move to the given node. Does nothing if that node cannot lead. */
     public void startMoveTo(PlannedMove move, int node, long nowNanos) {
         if (candidates(move).contains(node)) {
             requestedNode = node;
@@ -32,12 +32,12 @@ public final class SuccessorSelector {
         }
     }
 
-    /** Whether the node stops and this queue can still move to another node. Any thread. */
+    /** Returns whether the node is stopping and this queue can still be moved. May be called from any thread. */
     public boolean isStopping() {
         return isStopping;
     }
 
-    /** Called after each batch while a planned move is under way. */
+    /** Called after each batch while a planned move is in progress. */
     public void advance(PlannedMove move, long nowNanos) {
         int successor = select(candidates(move));
         if (successor == ReplicaSet.NO_NODE) {
@@ -67,7 +67,7 @@ public final class SuccessorSelector {
                 .toList();
     }
 
-    /** The leadership ended. */
+    /** Called when the leadership ends. */
     public void reset() {
         isStopping = false;
         requestedNode = ReplicaSet.NO_NODE;

@@ -11,31 +11,31 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An event that is not known to be committed, with all that is needed to undo it. */
+/** An event that is not known to be committed, together with the information needed to undo it. */
 public final class TailEvent {
     private static final byte[] EMPTY_BYTES = new byte[0];
 
-    /** During recovery it is without the header and body of its message. */
+    /** During recovery, the event is stripped of its message's header and body. */
     public ReplicaRecord.Event event;
-    /** The messages that the event took out of the queue. Undoing it puts them back. */
+    /** The messages that the event removed from the queue. Undoing it puts them back. */
     public List<LiveMessage> removed = List.of();
-    /** The ids that became known by the event, without the event's own. */
+    /** The ids that the event made known, excluding its own. */
     @Nullable
     IdRangeSet newlyKnownIds;
-    /** Published: the result of {@link DedupeTables#accept}. */
+    /** For a publish, the result of {@link DedupeTables#accept}. */
     long previousHighestNumber;
-    /** What {@link DedupeTables#recordResent} replaced, if {@code hasResent}. */
+    /** The id that {@link DedupeTables#recordResent} replaced. Only valid if {@code hasResent} is set. */
     @Nullable
     MessageId previousResentId;
 
     boolean hasResent;
-    /** Thaw: the freeze that it ended. */
+    /** For a thaw, the state of the freeze that it ended. */
     DedupeTables.@Nullable FreezeState freezeState;
-    /** Merged: whether the message was added to the queue, and its origin to the dedupe tables. */
+    /** For a merge, whether the message was added to the queue, and its publish id to the dedupe tables. */
     public boolean isMessageAdded;
 
     boolean isPublishIdAdded;
-    /** Whether the publishes of the transient messages that it settled are journalled. */
+    /** Whether the publish ids of the transient messages that this event settled have been journalled. */
     boolean isJournalled;
 
     TailEvent(ReplicaRecord.Event event) {
@@ -50,9 +50,9 @@ public final class TailEvent {
     }
 
     /**
-     * Keeps a message that was backfilled after this event had settled it.
+     * Attaches a message that was backfilled after this event had settled it.
      *
-     * @return false if another event settled it
+     * @return false if the message was not settled by this event
      */
     boolean attachBackfilled(LiveMessage entry) {
         if (newlyKnownIds == null || !newlyKnownIds.contains(entry.id())) {
@@ -64,8 +64,8 @@ public final class TailEvent {
     }
 
     /**
-     * The message that {@link #attachBackfilled} took last has got its position in the journal. Undoing the event puts it back with
-     * that position.
+     * Sets the journal position of the message last passed to {@link #attachBackfilled}, so that an undo restores it
+     * with that position.
      */
     public static void updateBackfilledPosition(Deque<TailEvent> tail, LiveMessage positioned) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
@@ -78,7 +78,7 @@ public final class TailEvent {
         }
     }
 
-    /** Removes from the dedupe tables what the replica may forget when the event is committed. */
+    /** Removes the dedupe entries that become obsolete when this event is committed. */
     void trimDedupeTables(DedupeTables dedupe) {
         if (event instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published && published.origin() != null) {
@@ -93,7 +93,7 @@ public final class TailEvent {
         }
     }
 
-    /** The event without the header and body of its message, which are in the journal. */
+    /** Returns the event without its message's header and body, which are in the journal. */
     ReplicaRecord.Event withoutBody() {
         if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             QueueEvent.Published stripped = new QueueEvent.Published(
@@ -124,7 +124,7 @@ public final class TailEvent {
                 .withOrigin(message.origin());
     }
 
-    /** Drops everything of the message that undoing the event does not need. Recovery holds many events. */
+    /** Discards all message data that an undo does not need, because recovery holds many events in memory. */
     void stripMessage() {
         if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             Message message = published.message();

@@ -10,29 +10,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the publishes that the leaders on this node have accepted and a replica node has not stored yet. Each node,
- * including this one, has one window for all queues. That bounds the send queues of the links, and the journal buffers at
- * both ends.
+ * Limits the bytes that the leaders on this node have accepted but a replica's node has not stored yet. Each node,
+ * including this one, has one window that all queues share. This bounds the send queues of the links and the journal
+ * buffers at both ends.
  *
- * <p>Waiting queues are served by fair queueing on bytes, so a small publish overtakes a wide fanout of large ones. A full
- * window delays only the queues that need that node.
+ * <p>Waiting queues are served by byte-based fair queueing, so a small publish overtakes a wide fanout of large ones. A
+ * full window delays only the queues that need that node.
  *
- * <p>Deterministic and thread-safe. Bound: one request for each queue.
+ * <p>Deterministic and thread-safe. Bound: one request per queue.
  */
 public final class AdmissionScheduler {
     private static final Comparator<Request> ORDER = Comparator.<Request>comparingLong(request -> request.finishTime)
             .thenComparingLong(request -> request.sequence);
 
-    /** The window of one node. */
+    /** The flow control window for one node. */
     public static final class Window {
         private long usedBytes;
         private long storedBytes;
 
-        /** Whether a request waits for it, which later ones must not overtake. */
+        /** Whether a request is waiting for this window. Later requests must not overtake it. */
         private boolean isContended;
     }
 
-    /** A queue's turn. Once granted, it holds its bytes in all its windows until {@link #finish}. */
+    /** A queue's request for capacity. Once granted, it holds its bytes in all its windows until {@link #finish}. */
     public static final class Request {
         private final List<Window> windows;
         private final long bytes;
@@ -56,7 +56,7 @@ public final class AdmissionScheduler {
     private final long windowBytes;
     private final Map<Integer, Window> windowsByNode = new HashMap<>();
 
-    /** Grouped by their windows, so that a dispatch looks only at the first request of each group. */
+    /** Waiting requests, grouped by their windows so that a dispatch only checks the head of each group. */
     private final Map<List<Window>, TreeSet<Request>> waiting = new HashMap<>();
 
     private int waitingCount;
@@ -71,14 +71,14 @@ public final class AdmissionScheduler {
         return windowsByNode.computeIfAbsent(node, key -> new Window());
     }
 
-    /** What a message takes of a window. A larger one passes one at a time, and leaves capacity for small ones. */
+    /** Returns the bytes charged for a message. The cap lets any size pass, and leaves space for small ones. */
     public long cost(long messageBytes) {
         return Math.min(messageBytes, windowBytes * 3 / 4);
     }
 
     /**
-     * Takes the bytes if nobody waits for these windows. A queue must leave as much free as it holds already, so one whose
-     * mirror is stuck takes about half.
+     * Acquires the bytes if they fit and no request is waiting for these windows. A queue must leave as much free as it
+     * already holds, so a queue with a stuck mirror uses about half of a window.
      */
     public synchronized boolean tryAcquire(List<Window> windows, long bytes, long heldBytes) {
         for (int i = 0; i < windows.size(); i++) {
@@ -91,20 +91,20 @@ public final class AdmissionScheduler {
         return true;
     }
 
-    /** Takes the bytes whether they fit or not. For the holder of a granted request. */
+    /** Acquires the bytes even if they do not fit. Intended for the holder of a granted request. */
     public synchronized void acquire(List<Window> windows, long bytes) {
         for (int i = 0; i < windows.size(); i++) {
             windows.get(i).usedBytes += bytes;
         }
     }
 
-    /** The node has stored these bytes. */
+    /** Called when the window's node has stored these bytes. */
     public synchronized void onStored(Window window, long bytes) {
         window.storedBytes += bytes;
         release(window, bytes);
     }
 
-    /** How much the node has stored so far, or -1 if no request waits for its window. */
+    /** Returns the total bytes that the node has stored, or -1 if no request is waiting for its window. */
     public synchronized long storedBytesIfContended(Window window) {
         return window.isContended ? window.storedBytes : -1;
     }
@@ -117,10 +117,10 @@ public final class AdmissionScheduler {
     }
 
     /**
-     * Waits for a turn.
+     * Queues a request for capacity.
      *
      * @param bytes at most the {@link #cost} of the largest message
-     * @param onGranted runs on any thread while the scheduler is locked, so it may only hand the request over
+     * @param onGranted may run on any thread with the scheduler's lock held, so it must only hand off the request
      */
     public synchronized Request submit(List<Window> windows, long bytes, Consumer<Request> onGranted) {
         Request request = new Request(windows, bytes, virtualTime + bytes, nextSequence++, onGranted);
@@ -130,14 +130,14 @@ public final class AdmissionScheduler {
         return request;
     }
 
-    /** @return false if the request was granted already, and must be finished */
+    /** Cancels a waiting request. Returns false if it was already granted, and must therefore be finished. */
     public synchronized boolean cancel(Request request) {
         boolean wasWaiting = remove(request);
         dispatch();
         return wasWaiting;
     }
 
-    /** Returns the bytes of a granted request. */
+    /** Releases the bytes of a granted request. */
     public synchronized void finish(Request request) {
         acquire(request.windows, -request.bytes);
         dispatch();
@@ -157,7 +157,7 @@ public final class AdmissionScheduler {
 
     private void dispatch() {
         for (Request next = nextGrantable(); next != null; next = nextGrantable()) {
-            // As if all waiting queues had been served at the same rate.
+            // Advance as if all waiting queues had been served at the same rate.
             virtualTime += Math.max(1, next.bytes / waitingCount);
             remove(next);
             acquire(next.windows, next.bytes);
@@ -165,7 +165,7 @@ public final class AdmissionScheduler {
         }
     }
 
-    /** The earliest request that fits. Those before it mark the windows that they wait for. */
+    /** Returns the earliest request that fits, and marks the windows that block earlier ones as contended. */
     private @Nullable Request nextGrantable() {
         windowsByNode.values().forEach(window -> window.isContended = false);
         List<Request> heads = new ArrayList<>(waiting.size());

@@ -3,9 +3,9 @@ package io.leveret.node.cluster.replication.flow;
 import io.leveret.node.broker.message.MessageId;
 import java.util.ArrayDeque;
 
-/** The batches of one queue's events that one replica has not stored yet. Owned by the queue's executor. */
+/** The batches of one queue's events that a given replica has not stored yet. Owned by the queue's executor. */
 public final class InFlightBatches {
-    /** @param hasPersistent whether the batch is stored only after an fsync, instead of on receipt */
+    /** @param hasPersistent whether the batch counts as stored only after an fsync, rather than on receipt */
     public record Batch(MessageId lastEvent, long bytes, boolean hasPersistent) {}
 
     private final ArrayDeque<Batch> batches = new ArrayDeque<>(1);
@@ -20,7 +20,7 @@ public final class InFlightBatches {
         bytes += batch.bytes();
     }
 
-    /** Removes the batches that the replica has stored. @return their size */
+    /** Removes the batches that the replica has stored, and returns their total size. */
     public long acknowledge(MessageId received, MessageId durable) {
         long bytesBefore = bytes;
         for (Batch first = batches.peek();

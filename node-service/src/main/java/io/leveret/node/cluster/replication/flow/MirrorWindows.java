@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Tracks the events that each mirror of one queue has been sent and has not stored. The {@code AdmissionQueue} bounds
- * them for a mirror that commits wait for. Any other mirror must not slow publishers down, so its session ends when it
- * exceeds its share of the {@link PeerBacklogTracker}. Owned by the queue's executor.
+ * Tracks the events that each mirror of one queue has been sent but has not stored. For mirrors that commits wait for,
+ * the {@code AdmissionQueue} limits them. Other mirrors must not slow publishers down, so their session is closed when
+ * they exceed their share in the {@link PeerBacklogTracker}. Owned by the queue's executor.
  */
 public final class MirrorWindows {
     private static final class Window {
@@ -49,8 +49,8 @@ public final class MirrorWindows {
     /**
      * Reserves capacity for events before they are sent.
      *
-     * @param isAdmitted whether the admission of the events has reserved capacity on this mirror's node
-     * @return false if the mirror gets nothing more in this session
+     * @param isAdmitted whether admission has already reserved capacity for the events on the mirror's node
+     * @return false if the window is full, in which case nothing more is sent in this session
      */
     public boolean tryAdd(MirrorSession session, InFlightBatches.Batch batch, boolean isAdmitted) {
         Window window = windows.computeIfAbsent(session.node(), node -> new Window(peerBacklog.counter(node), session));
@@ -64,26 +64,26 @@ public final class MirrorWindows {
         return !window.isFull;
     }
 
-    /** The size of the events that the mirror has not stored. */
+    /** Returns the size of the events that the mirror has not stored yet. */
     public long unackedBytes(MirrorSession session) {
         Window window = windows.get(session.node());
         return window == null ? 0 : window.inFlight.bytes();
     }
 
-    /** Whether the mirror gets nothing more in this session. */
+    /** Returns whether the window has overflowed, so that nothing more is sent in this session. */
     public boolean isFull(MirrorSession session) {
         Window window = windows.get(session.node());
         return window != null && window.session == session && window.isFull;
     }
 
-    /** Takes the answers of the batch. @return the sessions that must end, each once */
+    /** Processes the acks of this batch. Returns the sessions that must be closed, reporting each only once. */
     public List<MirrorSession> pollFullSessions(LeaderCore core) {
         List<MirrorSession> fullSessions = List.of();
         for (Iterator<Window> iterator = windows.values().iterator(); iterator.hasNext(); ) {
             Window window = iterator.next();
             window.acknowledge();
             if (core.placement().replica(window.session.node()) == null) {
-                // A removed mirror acknowledges nothing more.
+                // A removed mirror sends no more acks.
                 window.release();
                 iterator.remove();
             } else if (window.isFull && !window.isReported) {
@@ -96,8 +96,8 @@ public final class MirrorWindows {
     }
 
     /**
-     * A new session begins, for which the mirror has asked after it had received everything; or the link has ended. An
-     * ended session counts until then, because what it was sent still fills the link.
+     * Releases a mirror's window when its link closes, or when it starts a new session after receiving everything. A
+     * closed session counts until then, because its events still occupy the link.
      */
     public void remove(int node) {
         Window window = windows.remove(node);
@@ -106,7 +106,6 @@ public final class MirrorWindows {
         }
     }
 
-    /** The leadership has ended. */
     public void close() {
         windows.values().forEach(Window::release);
         windows.clear();

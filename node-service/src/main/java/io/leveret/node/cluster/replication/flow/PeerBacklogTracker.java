@@ -6,24 +6,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * How many bytes of events each other node has got from all leaders here, and not stored. So that a mirror which is
- * catching up leaves capacity for the others, it may use no more than what is free: one slow mirror gets half of the window,
- * two get a third each. Any thread.
+ * Tracks, per peer node, the bytes of events that local leaders have sent and the peer has not stored yet. A mirror
+ * that is catching up may hold no more than the space that remains free, which leaves capacity for the others: one slow
+ * mirror gets half of the window, and two get a third each. Thread-safe.
  */
 public final class PeerBacklogTracker {
-    /** Half of it is for the in-sync mirrors, which have their own {@link AdmissionScheduler}. */
+    /** Half of the window is for in-sync mirrors, which the {@link AdmissionScheduler} limits separately. */
     private static final long WINDOW_BYTES = 2 * HeapBudget.REPLICATION_WINDOW.bytes();
 
-    /** What every mirror may leave unanswered, while the node has not left {@link #MAX_NODE_BACKLOG_BYTES} unanswered. */
+    /** Allowance of every mirror, as long as its node's backlog does not exceed {@link #MAX_NODE_BACKLOG_BYTES}. */
     private static final long MIN_MIRROR_BYTES = 128 << 10;
 
     private static final long MAX_NODE_BACKLOG_BYTES = WINDOW_BYTES * 3 / 2;
 
     private static final long BUSY_THRESHOLD_BYTES = 512 << 10;
-    /** 25 MB per second. */
+    /** Corresponds to 25 MB/s. */
     private static final long NANOS_PER_BYTE = 40;
 
-    /** 8 MB per second: a disk that other leaders and clients write to as well. */
+    /** Corresponds to 8 MB/s, for a disk that other leaders and clients also write to. */
     private static final long SLOW_NANOS_PER_BYTE = 125;
 
     private final ConcurrentHashMap<Integer, AtomicLong> backlogByNode = new ConcurrentHashMap<>();
@@ -35,7 +35,7 @@ public final class PeerBacklogTracker {
         this.clock = clock;
     }
 
-    /** More was sent to a node, which now leaves {@code nodeBacklog} unanswered. */
+    /** Records bytes sent to a node, whose total backlog is now {@code nodeBacklog}. */
     void onSent(int node, long bytes, long nodeBacklog) {
         if (nodeBacklog >= BUSY_THRESHOLD_BYTES) {
             long now = clock.getAsLong();
@@ -46,7 +46,10 @@ public final class PeerBacklogTracker {
         }
     }
 
-    /** Whether a modest network and disk may still be at work on what the node was sent. Then its lag says nothing. */
+    /**
+     * Returns whether a modest network and disk could still be busy with the data sent to the node. If so, its lag does
+     * not indicate a problem.
+     */
     public boolean isBusy(int node) {
         Long deadline = busyUntil.get(node);
         return deadline != null && deadline - clock.getAsLong() > BUSY_THRESHOLD_BYTES * NANOS_PER_BYTE;
@@ -61,12 +64,12 @@ public final class PeerBacklogTracker {
         return bytes < BUSY_THRESHOLD_BYTES ? 0 : bytes * SLOW_NANOS_PER_BYTE;
     }
 
-    /** The count of one node. */
+    /** Returns the node's backlog counter. */
     AtomicLong counter(int node) {
         return backlogByNode.computeIfAbsent(node, key -> new AtomicLong());
     }
 
-    /** How much one mirror may leave unanswered. @param nodeBacklog what its node leaves unanswered, of all queues */
+    /** Returns how many unacknowledged bytes one mirror may have, given its node's total backlog. */
     static long mirrorAllowance(long nodeBacklog) {
         return nodeBacklog > MAX_NODE_BACKLOG_BYTES ? 0 : Math.max(MIN_MIRROR_BYTES, WINDOW_BYTES - nodeBacklog);
     }

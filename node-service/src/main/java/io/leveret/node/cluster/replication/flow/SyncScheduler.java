@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the disk reads for backfills and merges of all queues on this node. A read needs a {@link Permit}, which it
- * gets only while its link has credit to spare. The replica that lacks the fewest messages goes first, so queues come into
- * sync one after the other, and a long backlog does not delay short ones.
+ * Schedules the disk reads for the backfills and merges of all queues on this node. Each read needs a {@link Permit},
+ * which is only granted while its link has spare credit. The replica that lacks the fewest messages goes first, so
+ * queues synchronise one after another and a long backlog does not delay short ones.
  *
  * <p>Thread-safe. Bound: {@link #MAX_READS} reads totalling {@link #MAX_BYTES}, or a single larger message.
  */
 public final class SyncScheduler {
-    /** The priority of a merge. It goes first, and ignores alarms, because its messages exist nowhere else. */
+    /** Priority of a merge. Merges go first and ignore alarms, because their messages exist nowhere else. */
     public static final long MERGE_PRIORITY = -1;
 
     static final int MAX_READS = 8;
@@ -27,10 +27,10 @@ public final class SyncScheduler {
                     permit -> permit.request.missingCount())
             .thenComparingLong(permit -> permit.sequence);
 
-    /** @param missingCount how many messages the receiver lacks, or {@link #MERGE_PRIORITY} */
+    /** @param missingCount the number of messages that the receiver lacks, or {@link #MERGE_PRIORITY} */
     public record Request(PeerLink link, long missingCount, long bytes) {}
 
-    /** The memory for one read, until its messages are in the link's outbox. */
+    /** Reserves the memory for one read until its messages are in the link's outbox. */
     public final class Permit {
         private final Request request;
         private final Consumer<Permit> onGranted;
@@ -45,7 +45,7 @@ public final class SyncScheduler {
             return request.bytes();
         }
 
-        /** Called once. */
+        /** Must be called exactly once. */
         public void release() {
             synchronized (SyncScheduler.this) {
                 activeReads--;
@@ -61,7 +61,7 @@ public final class SyncScheduler {
     private long reservedBytes;
     private boolean isBackfillPaused;
 
-    /** @param onGranted runs on any thread while the scheduler is locked, so it may only hand the permit over */
+    /** @param onGranted may run on any thread with the lock held, so it must only hand off the permit */
     public synchronized Permit submit(Request request, Consumer<Permit> onGranted) {
         Permit permit = new Permit(request, onGranted);
         waitingByLink
@@ -71,7 +71,7 @@ public final class SyncScheduler {
         return permit;
     }
 
-    /** Withdraws a permit that still waits. One that was granted reaches its callback as usual. */
+    /** Cancels a waiting permit. A permit that was already granted is still passed to its callback. */
     public synchronized void cancel(Permit permit) {
         remove(permit);
         dispatch();
@@ -84,13 +84,13 @@ public final class SyncScheduler {
         });
     }
 
-    /** A memory or disk alarm began or ended. */
+    /** Pauses backfills during a memory or disk alarm, or resumes them. */
     public synchronized void setBackfillPaused(boolean isPaused) {
         isBackfillPaused = isPaused;
         dispatch();
     }
 
-    /** Grants what fits. Call it when a link has credit again, or has ended. */
+    /** Grants as many permits as fit. Must be called when a link regains credit or closes. */
     public synchronized void dispatch() {
         for (TreeSet<Permit> queue = nextReadyQueue(); queue != null; queue = nextReadyQueue()) {
             Permit first = queue.first();
@@ -114,7 +114,7 @@ public final class SyncScheduler {
         return best;
     }
 
-    /** Requests on a closed link are granted, too, so that their owners find that the session is over. */
+    /** Requests on a closed link are also granted, so that their owners notice that the session has ended. */
     private boolean isReady(Request request) {
         return !request.link().isOpen()
                 || (request.link().isWritable(TrafficClass.BACKFILL)

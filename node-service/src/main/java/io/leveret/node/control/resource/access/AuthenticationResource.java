@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Logins to the HTTP API and the management UI, and the state of the authentication backends. */
+/** Routes for HTTP API and management UI logins, and for the status of the authentication backends. */
 public final class AuthenticationResource {
     private static final int SALT_BYTES = 4;
     private static final int NOT_FOUND = 404;
@@ -68,12 +68,12 @@ public final class AuthenticationResource {
         Predicate<ChainLink> backendFilter = switch (method) {
             case "password" -> link -> true;
             case "token" -> ChainLink::usesTokens;
-            // An older admin would go on with the name, which means the internal user.
+            // An older admin passes on only the user name, which would be taken for the internal user.
             default -> ChainLink.INTERNAL::equals;
         };
         Attempt attempt = toAttempt(credentials);
         Login login = Await.<@Nullable Login>result(authenticator().logIn(attempt, backendFilter));
-        // The operator checks a password for another client. All others log in.
+        // With "by", the operator is only checking a password, which does not count as a login attempt.
         if (!request.query().containsKey("by")) {
             String user = login == null ? attempt.user() : login.user().value();
             authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.clientAddress(), user, login != null);
@@ -81,7 +81,7 @@ public final class AuthenticationResource {
         return loginResponse(login, credentials.password());
     }
 
-    /** A session lasts as long as its token, or as its backend accepts the password. */
+    /** Renews a session, which stays valid until its token expires or its backend rejects the password. */
     private HandlerResponse renew(Ticket ticket, InetAddress peerAddress) {
         Login login = ticket.login();
         String password = ticket.password();
@@ -89,7 +89,7 @@ public final class AuthenticationResource {
         if (password == null && !isValidToken) {
             throw ControlApiException.loginFailed();
         }
-        // Other nodes may have the entry already, or still. So this one neither allows the login nor ends it.
+        // Other nodes may have this backend during a reconfiguration, so report an outage, not a failed login.
         if (!authenticator().chain().contains(login.link())) {
             throw new BackendUnavailableException(
                     login.link().toString(),
@@ -135,7 +135,7 @@ public final class AuthenticationResource {
                 permissions.accessibleVhosts(image.vhosts().keySet()).stream()
                         .map(VhostName::value)
                         .toList(),
-                // A digest, because it says nothing about the password's hash.
+                // Hashed again, so that it reveals nothing about the password hash.
                 PasswordHash.of(password + "\n" + String.join("\n", tags), new byte[SALT_BYTES]),
                 login.isInternal()
                         ? null
@@ -158,7 +158,7 @@ public final class AuthenticationResource {
     }
 
     private static InetAddress parseAddress(String host) {
-        // Only literal addresses are accepted. Looking up a name would take time, and its owner could forge the answer.
+        // Accept only literal addresses. A DNS lookup would be slow, and the name's owner could forge the result.
         if (!host.matches("[0-9.]+|\\[?[0-9a-fA-F:.%]*:[0-9a-zA-Z:.%]*\\]?")) {
             throw ControlApiException.badRequest("peer_host is not an IP address: " + host);
         }
@@ -200,7 +200,7 @@ public final class AuthenticationResource {
         return resources
                 .peers()
                 .request(image, node, "GET", "/node/auth-backends", new byte[0])
-                .thenApply(response -> response.status() == NOT_FOUND // an older release has none
+                .thenApply(response -> response.status() == NOT_FOUND // older releases lack this route
                         ? List.<AuthBackendView>of()
                         : List.of(Json.convert(Json.parse(response.body()), AuthBackendView[].class)))
                 .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not answer")));

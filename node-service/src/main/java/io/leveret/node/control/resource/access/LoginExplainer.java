@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Answers {@code explain_login}. Blocks while the backends answer. */
+/** Implements {@code explain_login}. Blocks while the backends are queried. */
 record LoginExplainer(ControlContext context, Map<String, String> query) {
     private static final String ALLOWED = "allowed";
     private static final String REFUSED = "refused";
@@ -52,7 +52,7 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
         for (AccessCheck check : accessChecks(login)) {
             Access result = explainAccess(login, check);
             results.add(result);
-            // An outage would cost a timeout for each further question.
+            // Stop early: during an outage, each further check would wait for a timeout.
             if (result.outcome().equals(UNAVAILABLE)
                     || (query.containsKey("vhost")
                             && check.kind() == AccessCheck.Kind.VHOST

@@ -13,7 +13,7 @@ import io.leveret.node.control.spi.ControlContext;
 import java.util.List;
 import java.util.function.Function;
 
-/** The login attempts at each node. */
+/** Routes for each node's login attempt counters. */
 public final class LoginResource {
     private final ResourceContext resources;
 
@@ -51,7 +51,7 @@ public final class LoginResource {
         return HandlerResponse.noContent();
     }
 
-    /** Answers for this node, or forwards the request to the node that it names. */
+    /** Handles the request locally, or forwards it to the node named in the path. */
     private HandlerResponse handleOrForward(
             ControlRequest request, String pathSuffix, Function<LoginAttempts, HandlerResponse> localHandler) {
         NodeName node = new NodeName(request.pathParam("node"));

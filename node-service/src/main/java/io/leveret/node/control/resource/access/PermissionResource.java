@@ -19,7 +19,7 @@ import io.leveret.node.control.resource.ResourceContext;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Permissions and topic permissions. */
+/** Routes for permissions and topic permissions. */
 public final class PermissionResource {
     private final ResourceContext resources;
 
@@ -123,10 +123,10 @@ public final class PermissionResource {
     }
 
     /**
-     * The pattern, if it is a regular expression that a node can match. Otherwise the request is refused.
+     * Returns the pattern if it is a supported regular expression, and rejects the request otherwise.
      *
-     * @param field what the pattern is for: configure, write or read
-     * @param expander replaces the variables in a pattern, to check the resulting expression
+     * @param field the permission that the pattern is for: configure, write or read
+     * @param expander expands the variables in the pattern before it is validated
      */
     public static String validatePattern(String field, String pattern, UnaryOperator<String> expander) {
         PolicyValidation.checkPattern(expander.apply(pattern)).ifPresent(error -> {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** Users, their limits, and the check of passwords. */
+/** Routes for users and their limits. */
 public final class UserResource {
 
     private static final int SALT_BYTES = 4;
@@ -100,7 +100,11 @@ public final class UserResource {
         return resources.submitAndRespond(request, new DefinitionChange.PutUser(user));
     }
 
-    /** A user from a request or a definitions file. @param hashingAlgorithm the algorithm, if the body has a hash */
+    /**
+     * Parses a user from a request or a definitions file.
+     *
+     * @param hashingAlgorithm the hashing algorithm, used if the body contains a password hash
+     */
     public static UserDefinition parseDefinition(
             UserName name, JsonNode body, String hashingAlgorithm, Randomness randomness) {
         boolean hasHash = body.path("password_hash").isString();

@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How many shovels, federation links and migration bridges are down or blocked. */
+/** Reports how many shovels, federation links and migration bridges are down or blocked. */
 public final class BridgeResource {
     private final ResourceContext resources;
 
@@ -30,7 +30,7 @@ public final class BridgeResource {
 
     private Collection<BridgeSummary> clusterSummaries() {
         BridgeManager bridges = resources.context().bridges();
-        // The overview asks, which a silent node should not delay in a cluster without bridges.
+        // Skip the other nodes if there are no bridges, so that an unresponsive node cannot delay the overview.
         List<BridgeSummary> summaries = new ArrayList<>(
                 bridges.hasPlannedBridges()
                         ? resources

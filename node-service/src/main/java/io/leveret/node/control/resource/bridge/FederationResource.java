@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The states of the federation links. Parameters and policies define them. */
+/** Routes for the status of federation links. The links are defined by parameters and policies. */
 public final class FederationResource {
     private final ResourceContext resources;
     private final FederationPlanner federation = new FederationPlanner();
@@ -60,7 +60,7 @@ public final class FederationResource {
         return links;
     }
 
-    /** The links that nodes run, and those that no node runs or whose node does not answer. */
+    /** Lists the links of the matching vhosts, including those that are not running or whose node does not respond. */
     private List<FederationLinkView> listLinks(Predicate<VhostName> vhostFilter) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();

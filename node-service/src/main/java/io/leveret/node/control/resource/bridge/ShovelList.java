@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The shovels of the cluster: dynamic ones from parameters, and static ones from the configurations of nodes. */
+/** Lists the cluster's shovels: dynamic ones from parameters, and static ones from the nodes' configuration. */
 public final class ShovelList {
     private final ResourceContext resources;
 
@@ -42,7 +42,7 @@ public final class ShovelList {
         }
     }
 
-    /** The shovels that this node runs, and its static ones. */
+    /** Returns the shovels running on this node, and its static shovels. */
     List<ShovelView> localShovels() {
         ControlContext context = resources.context();
         String self = context.store().localNode().value();
@@ -51,14 +51,16 @@ public final class ShovelList {
                 .map(bridge -> new ShovelReport((ShovelDefinition) bridge.plan(), bridge.progress())
                         .view(self, bridge.atMillis()))
                 .toList();
-        // A static shovel that runs here is in the list twice. The first entry counts.
+        // A static shovel that runs on this node is listed twice; the first entry wins.
         return Stream.concat(
                         running.stream(),
                         context.staticShovels().stream().map(shovel -> ShovelReport.idleView(shovel, self)))
                 .toList();
     }
 
-    /** The shovels of some vhosts: those that run, and those that no node runs or whose node does not answer. */
+    /**
+     * Lists the shovels of the matching vhosts, including those that are not running or whose node does not respond.
+     */
     List<ShovelView> list(Predicate<VhostName> vhostFilter) {
         ClusterImage image = resources.cluster().image();
         Map<Key, ShovelView> dynamicShovels = new HashMap<>();
@@ -96,7 +98,7 @@ public final class ShovelList {
         return ShovelReport.idleView(parameter, isPaused);
     }
 
-    /** Refuses to change a shovel that the configuration of a node defines. */
+    /** Rejects a change to a shovel that is defined in a node's configuration. */
     public void refuseIfStatic(VhostName vhost, String name) {
         ClusterImage image = resources.cluster().image();
         boolean isDefinedLocally = resources.context().staticShovels().stream()

@@ -13,7 +13,7 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 
-/** The states of the shovels. The definition of a dynamic one is a parameter of the component {@code shovel}. */
+/** Routes for shovel status. A dynamic shovel is defined by a parameter of the component {@code shovel}. */
 public final class ShovelResource {
     private final ResourceContext resources;
     private final ShovelList shovels;

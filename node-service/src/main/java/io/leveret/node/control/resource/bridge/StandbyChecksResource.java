@@ -20,7 +20,7 @@ import io.leveret.node.runtime.Pause;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** What a cluster of a pair finds out about the other one: see docs/operating/active-passive.md. */
+/** Routes that check the other cluster of an active/passive pair: see docs/operating/active-passive.md. */
 public final class StandbyChecksResource {
     private static final long PAUSE_MILLIS = 50;
 

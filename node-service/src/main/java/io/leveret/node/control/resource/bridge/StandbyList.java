@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The vhosts that belong to a pair of clusters, with what the nodes report of their links. */
+/** Lists the vhosts that are replicated between two clusters, with the link status that the nodes report. */
 record StandbyList(ResourceContext resources) {
-    /** The messages that the link of a vhost has set aside on one node. */
+    /** The number of messages that a vhost's replication link has set aside on one node. */
     record SetAsideCount(String vhost, long messages) {}
 
     List<SetAsideCount> localSetAsideCounts() {
@@ -61,7 +61,7 @@ record StandbyList(ResourceContext resources) {
                 .orElse(view);
     }
 
-    /** The same, with the followers of the vhosts that are not passive. */
+    /** Like {@link #list}, but adds the followers of each vhost that is not passive. */
     List<StandbyView> listWithFollowers(Predicate<VhostName> vhostFilter) {
         List<StandbyView> vhosts = list(vhostFilter);
         if (vhosts.stream().allMatch(standby -> standby.link() != null)) {
@@ -79,7 +79,7 @@ record StandbyList(ResourceContext resources) {
                 .toList();
     }
 
-    /** The links as shovels, which they were in release 0.3.0. Scripts read their lag there. */
+    /** Presents replication links as shovels, as in release 0.3.0, because scripts read the lag from there. */
     List<ShovelView> asShovels(Predicate<VhostName> vhostFilter) {
         return list(vhostFilter).stream()
                 .flatMap(standby -> Stream.ofNullable(standby.link()).map(link -> toShovelView(standby, link)))

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/** The roles of vhosts in a pair of an active and a passive cluster: see docs/operating/active-passive.md. */
+/**
+ * Routes that show and change the roles of vhosts in an active/passive cluster pair: see
+ * docs/operating/active-passive.md.
+ */
 public final class StandbyResource {
     private final ResourceContext resources;
     private final StandbyList standbyList;
@@ -86,7 +89,7 @@ public final class StandbyResource {
         return json.values().stream().map(JsonNode::asString).toList();
     }
 
-    /** Answers with the status just before, whose lag tells what may be missing. */
+    /** Promotes the vhost, and responds with its previous status, whose lag indicates what may be missing. */
     public HandlerResponse promote(ControlRequest request) {
         resources.clusterPermissions(request).checkAdministrator("replication");
         VhostName vhost = request.vhost();

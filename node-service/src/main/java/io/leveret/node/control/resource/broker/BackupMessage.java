@@ -12,12 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as a backup has it, or a part of a large one.
+ * A message in the backup format, or one part of a large message.
  *
- * @param properties as on the wire, in Base64
- * @param body in pieces, each in Base64
- * @param due when the delay of a delayed message ends, in milliseconds since 1970
- * @param part where these pieces belong; null if they are the whole body
+ * @param properties the wire encoding of the properties, in Base64
+ * @param body the body in chunks, each in Base64
+ * @param due the due time of a delayed message, in epoch milliseconds
+ * @param part the position of these chunks in the body; null if they are the whole body
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record BackupMessage(
@@ -27,13 +27,13 @@ record BackupMessage(
         List<String> body,
         @Nullable Long due,
         @Nullable Part part) {
-    /** Parsers of JSON limit the length of a text. */
+    /** Bodies are split into chunks of this size, because JSON parsers limit the length of a string. */
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** The pieces begin at this offset of a body with this size, both in bytes. */
+    /** The offset of a part within the body, and the total body size, both in bytes. */
     record Part(int offset, int size) {}
 
-    /** The message with at most so many bytes of its body. A body that is no longer is whole, whatever the offset. */
+    /** Encodes at most {@code maxBytes} bytes of the body. The offset is ignored if the whole body fits. */
     static BackupMessage of(Message message, @Nullable Long due, int offset, int maxBytes) {
         Base64.Encoder base64 = Base64.getEncoder();
         byte[] bytes = message.body();
@@ -49,7 +49,6 @@ record BackupMessage(
                 message.exchange(), message.routingKey(), base64.encodeToString(message.header()), chunks, due, part);
     }
 
-    /** The bytes of its pieces. */
     byte[] decodeBody() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         body.forEach(chunk -> bytes.writeBytes(Base64.getDecoder().decode(chunk)));

@@ -32,11 +32,14 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the messages of a queue page by page, and puts such pages into a queue. Only for the operator. */
+/** Routes that read a queue's messages page by page, and restore such pages. Operator only. */
 public final class BackupResource {
     /** A larger body is read in parts. */
     private static final int PART_BYTES = 16 << 20;
-    /** For callers that know no parts. They restore a message in one request, which takes 64 MiB of Base64. */
+    /**
+     * Body limit for callers that do not support parts. They restore a message in one request, which holds at most 64
+     * MiB of Base64.
+     */
     private static final int MAX_UNSPLIT_BODY_BYTES = 32 << 20;
 
     private static final int GONE = 410;
@@ -69,7 +72,7 @@ public final class BackupResource {
         return queue;
     }
 
-    /** A queue that is deleted during a request fails it in many ways, which all mean that it is gone. */
+    /** Runs the action, and reports any failure as 410 Gone if the queue was deleted in the meantime. */
     private HandlerResponse withExistingQueue(
             ControlRequest request, BiFunction<ControlRequest, QueuePlacement, HandlerResponse> action) {
         QueuePlacement queue = requirePlacement(request);
@@ -82,12 +85,16 @@ public final class BackupResource {
         }
     }
 
-    /** Not 404, which a node answers that does not know backups. */
+    /** Uses 410 rather than 404, which is what a node without backup support returns. */
     private static ControlApiException queueGone() {
         return new ControlApiException(GONE, "gone", "the queue no longer exists");
     }
 
-    /** The answer of the queue's leader; null if that is this node. @param action the end of the path, with its query */
+    /**
+     * Forwards the request to the queue's leader, or returns null if this node is the leader.
+     *
+     * @param action the last path segment, including the query string
+     */
     private @Nullable HandlerResponse forwardToLeader(
             ControlRequest request, QueuePlacement queue, String action, byte[] body) {
         NodeName leader = queue.leader();
@@ -100,7 +107,7 @@ public final class BackupResource {
             return null;
         }
         HandlerResponse response = resources.cluster().forward(leader, "POST", path, body);
-        // leveretctl would take this reason for that of the node it asked, and give up.
+        // Reword the error, or leveretctl would attribute it to the node it called and give up.
         if (response.body() instanceof JsonNode json
                 && json.path("reason").asString("").equals(ResourceContext.BROKER_STOPPED_REASON)) {
             throw ControlApiException.unavailable(
@@ -143,7 +150,10 @@ public final class BackupResource {
                 page.next()));
     }
 
-    /** The leader of a queue that was just declared may not be open yet, and any leader can give the first page. */
+    /**
+     * Reads a page. A leader change is retryable if the leader of a new queue is not open yet, or for the first page,
+     * which any leader can serve.
+     */
     private static QueuePage readPage(ControlContext context, QueuePlacement queue, QueuePage.Cursor cursor) {
         return Await.result(context.replicas().readPage(cursor).exceptionally(failure -> {
             Throwable cause = Causes.unwrap(failure);
@@ -167,7 +177,7 @@ public final class BackupResource {
         return BackupMessage.of(message, due, 0, MAX_UNSPLIT_BODY_BYTES);
     }
 
-    /** See {@link RestorePage}. A part of a large message comes alone. */
+    /** See {@link RestorePage}. A part of a large message must be the only message in its request. */
     record RestoreRequest(
             long restore, long first, @Nullable List<BackupMessage> messages) {}
 
@@ -219,7 +229,7 @@ public final class BackupResource {
         return path;
     }
 
-    /** Publishes the messages, under the limits of the queue. The leveretctl of release 0.3.0 restores in this way. */
+    /** Publishes the messages, subject to the queue's limits. Used for restores by leveretctl 0.3.0. */
     private HandlerResponse write(ControlRequest request) {
         QueueName name = requirePlacement(request).queue();
         ControlContext context = resources.context();
@@ -235,7 +245,7 @@ public final class BackupResource {
         }
         List<RoutedMessage> admitted =
                 messages.stream().map(message -> path.admit(message, queue)).toList();
-        // As redelivered, because the cluster of the backup may have delivered any of them.
+        // Mark as redelivered, because the original cluster may already have delivered any of them.
         int refusedCount = Await.result(
                 context.vhosts().newPublisher(context.executor(), false).publishAndClose(path, admitted, true));
         if (refusedCount > 0) {

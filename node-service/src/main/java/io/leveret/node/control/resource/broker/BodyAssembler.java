@@ -10,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the parts in which a restore sends a large body. A part that does not continue the body is ignored: the sender sees
- * that its message was not restored, and begins it again. Any thread. Bound: one body, until its sender is silent for a
- * while.
+ * Reassembles a large message body that a restore sends in parts. A part that does not continue the body is ignored;
+ * the sender then finds that the message was not restored, and resends it. Thread-safe. Bound: one body, released if
+ * its sender stays idle.
  */
 final class BodyAssembler {
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** The message with this number in a restore into a queue. */
+    /** Identifies a message by queue incarnation, restore id and sequence number. */
     record MessageKey(long incarnation, long restore, long number) {}
 
     private @Nullable MessageKey currentKey;
@@ -25,7 +25,7 @@ final class BodyAssembler {
     private MessagePool.@Nullable Share reservation;
     private long partCount;
 
-    /** @return the whole body after its last part, else null */
+    /** Adds a part. Returns the complete body after the last part, and null otherwise. */
     synchronized byte @Nullable [] add(MessageKey key, BackupMessage.Part part, byte[] bytes, ControlContext context) {
         validatePart(part, bytes.length);
         if (part.offset() == 0) {
@@ -66,7 +66,7 @@ final class BodyAssembler {
         }
     }
 
-    /** Frees the memory, unless a part has come after this one. */
+    /** Releases the buffer, unless another part has arrived since the given one. */
     private synchronized void releaseIfIdle(long lastPart) {
         if (partCount == lastPart) {
             currentKey = null;

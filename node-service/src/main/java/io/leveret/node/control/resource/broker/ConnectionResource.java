@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The connections, channels and consumers of all nodes. */
+/** Routes for the connections, channels and consumers of all nodes. */
 public final class ConnectionResource {
     private static final String CLOSING = "closing";
     private static final String DEFAULT_REASON = "Closed via management plugin";
@@ -54,7 +54,7 @@ public final class ConnectionResource {
                 .add("DELETE", "node/connections/{connection}", this::closeLocal);
     }
 
-    /** Only the plain list tells whether samples would make it too large. */
+    /** Lists without samples first, because the size of the list determines whether samples can be included. */
     private static <T> List<T> listWithSamples(ControlRequest request, Function<Selection, List<T>> lister) {
         List<T> unsampled = lister.apply(Selection.ALL);
         Selection selection = Selection.ALL.withSamples(request, unsampled.size());

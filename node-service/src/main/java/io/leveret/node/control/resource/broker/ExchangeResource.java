@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Exchanges and bindings. */
+/** Routes for exchanges and bindings. */
 public final class ExchangeResource {
     private static final String DEFAULT_EXCHANGE_ALIAS = "amq.default";
     private static final String NO_OWNER = "";
@@ -116,7 +116,7 @@ public final class ExchangeResource {
                 .toList());
     }
 
-    /** The lengths of the delay queues of these exchanges, as far as their leaders tell them. */
+    /** Returns the delay queue lengths of these exchanges, omitting any that the leader does not report. */
     private Map<QueueName, Long> delayQueueLengths(ControlRequest request, List<ExchangeDefinition> exchanges) {
         Map<String, List<String>> names = exchanges.stream()
                 .filter(DelayQueue::isNeededBy)
@@ -136,7 +136,7 @@ public final class ExchangeResource {
         return lengths;
     }
 
-    /** The publishes to each exchange, from all nodes. */
+    /** Collects the publish statistics of exchanges from all nodes. */
     private ExchangeStats exchangeStats(ControlRequest request, Set<Part> parts, Selection selection) {
         return new ExchangeStats(
                 request.flag("disable_stats") ? List.of() : resources.cluster().reports(parts, selection));
@@ -277,7 +277,7 @@ public final class ExchangeResource {
         return HandlerResponse.ok(bindingViews(image, request.vhost(), binding -> true));
     }
 
-    /** The binding of each queue to the default exchange. */
+    /** Returns the implicit binding of a queue to the default exchange. */
     private static BindingDefinition implicitBinding(VhostName vhost, String queue) {
         return new BindingDefinition(new ExchangeName(vhost, ""), new Destination(Kind.QUEUE, queue), queue, Map.of());
     }

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets a few messages from a queue, one after the other, and settles them. Only the executor accesses its state. Bound:
- * it ends when there is no {@link ResponseBudget} for the next message, which returns to its place in the queue.
+ * Fetches a few messages from a queue, one at a time, and settles them. Owned by the executor. Bound: stops when the
+ * {@link ResponseBudget} rejects the next message, which is returned to its position in the queue.
  */
 final class MessageFetcher implements Subscriber {
     private final SerialExecutor executor;
@@ -39,22 +39,22 @@ final class MessageFetcher implements Subscriber {
         this.budget = budget;
     }
 
-    /** Called before {@link #fetch}. @param listener gets each whole message, and whether it is redelivered */
+    /** Sets the listener for each untruncated message and its redelivered flag. Call before {@link #fetch}. */
     void setTraceListener(BiConsumer<Message, Boolean> listener) {
         traceListener = listener;
     }
 
-    /** Decides whether the answer takes one more message. Called on the executor. */
+    /** Limits the size of the response. Called on the executor. */
     @FunctionalInterface
     interface ResponseBudget {
-        /** @param bytes of the header and of the payload that is kept */
+        /** Reserves space for one more message, given the size of its header and truncated payload. */
         boolean tryReserve(long bytes);
     }
 
     /**
-     * A message as the answer shows it.
+     * A fetched message.
      *
-     * @param payload its beginning, when it is longer than what is kept
+     * @param payload the body, truncated to the payload limit
      * @param remaining number of ready messages that remain in the queue
      */
     record FetchedEntry(
@@ -77,8 +77,8 @@ final class MessageFetcher implements Subscriber {
     }
 
     /**
-     * Gets messages until the count is reached, the queue is empty, or there is no room. The stage fails with a refusal
-     * when there is no room for the first one.
+     * Fetches messages until the count is reached, the queue is empty, or the budget is exhausted. The stage fails if
+     * not even the first message fits.
      */
     CompletionStage<List<FetchedEntry>> fetch(int count, Settlement settlement) {
         SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
@@ -118,7 +118,7 @@ final class MessageFetcher implements Subscriber {
     }
 
     private void finishOverBudget(Subscription subscription, Settlement settlement) {
-        if (fetched.isEmpty()) { // an empty answer would say that the queue is empty
+        if (fetched.isEmpty()) { // an empty result would imply that the queue is empty
             subscription.close();
             result.completeExceptionally(ControlApiException.unavailable(
                     "not enough memory for messages while other requests are in progress. Try again later"));

@@ -39,18 +39,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
-/** Publishes and gets single messages. The aliveness test does both. */
+/** Routes that publish and get individual messages, and the aliveness test, which does both. */
 public final class MessageResource {
     private static final String NO_OWNER = "";
     private static final String ALIVENESS_QUEUE = "aliveness-test";
     private static final int MAX_COUNT = 10_000;
-    /** A consumer gets the properties in one frame of at most 128 KiB, which has 20 further bytes. */
+    /** The properties must fit into one content header frame of at most 128 KiB, which has 20 bytes of overhead. */
     private static final int MAX_HEADER_BYTES = (128 << 10) - 20;
-    /** An answer has fewer messages than asked for when they have more bytes, with their headers. */
+    /** Maximum total size of the messages in a response, including headers. Fewer are returned if necessary. */
     static final int MAX_RESPONSE_BYTES = 16 << 20;
 
     private static final long MAX_FETCH_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** What a message takes besides its header and payload. */
+    /** Estimated bytes per message in addition to its header and payload. */
     private static final int MESSAGE_OVERHEAD = 500;
 
     private final ResourceContext resources;
@@ -110,7 +110,9 @@ public final class MessageResource {
         return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refusedCount == 0);
     }
 
-    /** A request cannot wait for the end of an alarm: it would hold a thread, and its body. */
+    /**
+     * Rejects the request if publishers are blocked. Waiting for the alarm to clear would tie up a thread and the body.
+     */
     static void refuseIfBlocked(PublishPath path) {
         String blockReason = path.blockedReason();
         if (blockReason != null) {
@@ -139,7 +141,7 @@ public final class MessageResource {
         }
     }
 
-    /** The refusal with the reply text that would close a channel. */
+    /** Converts the exception to a 400 error whose reason is the AMQP reply text. */
     private static ControlApiException toApiError(BrokerException exception) {
         String code = switch (exception.kind()) {
             case NOT_FOUND -> "404 NOT_FOUND";
@@ -180,7 +182,10 @@ public final class MessageResource {
                 fetched.stream().map(entry -> view(entry, fetchRequest)).toList());
     }
 
-    /** Always takes the first message, if other requests leave memory for it: else nobody could get it. */
+    /**
+     * Limits a response by size and time. The first message is exempt, or it could never be fetched, but it still needs
+     * a memory reservation.
+     */
     private static final class SizeAndTimeBudget implements MessageFetcher.ResponseBudget {
         private final RequestMemory memory;
         private final NodeClock clock;

@@ -37,7 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Moves, dead-letters and requeues the messages of a queue: see docs/operating/management-ui.md. */
+/** Routes that move, dead-letter and requeue a queue's messages: see docs/operating/management-ui.md. */
 public final class MoveResource {
     private static final String NO_OWNER = "";
     private static final String AUTHOR = "author";
@@ -94,7 +94,7 @@ public final class MoveResource {
                 forwarder.requireLeader(queue), request, path, () -> startLocally(queue, moveRequest, author));
     }
 
-    /** A node hands a request over as the operator, and names the user in the query. */
+    /** Returns the requesting user. A forwarded request is sent as the operator, with the user in the query string. */
     private @Nullable Login author(ControlRequest request) {
         String encodedAuthor = request.query().get(AUTHOR);
         return request.login() != null || encodedAuthor == null
@@ -104,7 +104,7 @@ public final class MoveResource {
 
     private static void checkPermissions(PermissionChecker permissions, QueueName source, MoveRequest moveRequest) {
         permissions.checkReadQueue(source);
-        // Every reader may send messages to the dead-letter exchange, by rejecting them.
+        // Dead-lettering needs no write permission, because any reader can cause it by rejecting messages.
         if (moveRequest.destination() != null || !moveRequest.action().equals(MoveRequest.DEAD_LETTER)) {
             permissions.checkPublish(new ExchangeName(source.vhost(), ""));
         }
@@ -118,7 +118,7 @@ public final class MoveResource {
         } catch (AccessRefusedException e) {
             return e.getMessage();
         } catch (AuthorizationPendingException e) {
-            return null; // it was allowed a moment ago, and a later round gets the answer
+            return null; // recently allowed, and a later round will get the result
         }
     }
 
@@ -185,7 +185,7 @@ public final class MoveResource {
         }
     }
 
-    /** Asks every node, because a move stays on its node when the leader moves away. The newest comes first. */
+    /** Lists the queue's moves, newest first. Queries every node, because a move does not follow the leader. */
     private List<MoveView> listMoves(ControlRequest request, RequestForwarder forwarder) {
         QueueName name = forwarder.requireQueue(requireReadableQueue(request)).queue();
         List<MoveView> moves = resources

@@ -39,7 +39,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The overview of the cluster, its nodes, and requests that concern the whole cluster. */
+/** Routes for the cluster overview and the list of nodes. */
 public final class OverviewResource {
 
     public static final String PRODUCT = "Leveret";
@@ -56,7 +56,7 @@ public final class OverviewResource {
                 .add("GET", "nodes/{node}", this::node);
     }
 
-    /** The tags monitoring and administrator show the whole cluster. Other users get the totals of their vhosts. */
+    /** Users tagged monitoring or administrator get totals for the whole cluster, and others for their own vhosts. */
     private HandlerResponse overview(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -89,7 +89,10 @@ public final class OverviewResource {
                 isStatsDisabled));
     }
 
-    /** Samples are computed queue by queue. A page asks for them at each refresh, so it gets none for too many queues. */
+    /**
+     * Narrows the selection to the user's vhosts. Samples are computed per queue, so they are omitted for the UI's
+     * periodic refresh if there are too many queues.
+     */
     private static Selection selectVhosts(
             Selection clusterSelection, List<VhostName> userVhosts, ClusterImage image, ControlRequest request) {
         if (clusterSelection.windows().isEmpty()) {
@@ -173,7 +176,7 @@ public final class OverviewResource {
         return sum;
     }
 
-    /** The listeners of the nodes that answer. */
+    /** Returns the listeners of all nodes that respond. */
     public static List<ListenerView> listeners(ClusterView cluster) {
         return cluster.collectFromAllNodes(
                 cluster.context().listeners().openListeners(), "/node/listeners", ListenerView.class);

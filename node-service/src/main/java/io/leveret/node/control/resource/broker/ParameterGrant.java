@@ -23,15 +23,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scopes to store with the parameter of an external user, whose backend cannot be asked later. They are those that hold
- * without asking, and the backend's answers for what the parameter names. Blocks while it asks.
+ * Computes the scopes to store with an external user's parameter, because the backend cannot be queried later. They
+ * comprise the scopes that the login already carries, and the backend's decisions for the resources that the parameter
+ * names. Blocks while querying the backend.
  */
 final class ParameterGrant {
     private static final Glob SERVER_NAMED_QUEUES = new Glob(List.of("amq.gen-", ""));
     private static final String SAMPLE_SERVER_NAMED_QUEUE = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
-    /** Who may use this key counts as allowed to use all. */
+    /** Access to this routing key is taken as access to all keys. */
     private static final String ALL_KEYS = "#";
-    /** Of each kind, since each name costs several requests. */
+    /** Limit per kind of name, because each name costs several backend requests. */
     private static final int MAX_NAMES = 20;
 
     private final PermissionChecker permissions;
@@ -45,7 +46,7 @@ final class ParameterGrant {
         this.permissions = permissions;
     }
 
-    /** @param parameter is valid */
+    /** @param parameter must already be validated */
     static List<String> scopes(ParameterDefinition parameter, PermissionChecker permissions) {
         ParameterGrant grant = new ParameterGrant(permissions);
         grant.collectNames("", parameter.value());
@@ -66,7 +67,10 @@ final class ParameterGrant {
         return vhosts;
     }
 
-    /** Such as {@code src-queue}, {@code x-dead-letter-exchange} and {@code dest-exchange-key}. */
+    /**
+     * Recursively collects the names under keys such as {@code src-queue}, {@code x-dead-letter-exchange} and
+     * {@code dest-exchange-key}.
+     */
     private void collectNames(String key, Object value) {
         if (value instanceof Map<?, ?> map) {
             map.forEach((field, each) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(each, 0)));
@@ -84,7 +88,8 @@ final class ParameterGrant {
 
     private void addVhostScopes(VhostName vhost) {
         Glob vhostGlob = Glob.literal(vhost.value());
-        scopes.add(new Scope(Permission.READ, vhostGlob, Glob.literal(""), null).toString()); // opens only the vhost
+        scopes.add(new Scope(Permission.READ, vhostGlob, Glob.literal(""), null)
+                .toString()); // grants access to the vhost only
         permissions.scopesIn(vhost).forEach(scope -> scopes.add(scope.toString()));
         if (permissions.hasOnlyScopes()) {
             return;

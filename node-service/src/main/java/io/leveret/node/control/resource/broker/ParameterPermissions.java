@@ -18,18 +18,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may change a parameter, and whose rights it runs with. The admin has checked the tag policymaker and the vhost of
- * the parameter. Pure.
+ * Decides who may change a parameter, and whose permissions it runs with. The admin has already checked the policymaker
+ * tag and access to the vhost. Deterministic.
  */
 final class ParameterPermissions {
-    /** The route for the name is for administrators, and tools tell clusters apart by the id. */
+    /** The cluster name's own route requires an administrator, and tools identify clusters by the id. */
     private static final Set<String> ADMIN_ONLY_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
     private final BridgePermissions bridgePermissions;
     private final PermissionChecker userPermissions;
 
-    /** @param userPermissions who asks */
+    /** @param userPermissions the permissions of the calling user */
     ParameterPermissions(Permissions permissions, PermissionChecker userPermissions) {
         this.bridgePermissions = new BridgePermissions(permissions);
         this.userPermissions = userPermissions;
@@ -41,7 +41,7 @@ final class ParameterPermissions {
         }
     }
 
-    /** For setting, replacing and deleting this parameter. */
+    /** Checks that the user may set, replace or delete this parameter. */
     void checkChange(@Nullable ParameterDefinition parameter) {
         if (parameter != null && ParameterDefinition.isForAdministrators(parameter.component(), parameter.value())) {
             userPermissions.checkAdministrator(parameter.component() + " '" + parameter.name() + "'");
@@ -49,10 +49,12 @@ final class ParameterPermissions {
     }
 
     /**
-     * The parameter to store. To pause or resume a shovel, or to send the same value again, does not lend it the rights
-     * of who does that. Only the operator takes a parameter over by setting its value again, and an external author renews its grant so.
+     * Authorises a change and returns the parameter to store. Pausing or resuming a shovel, or resubmitting the same
+     * value, keeps the original author, so the parameter does not gain the caller's permissions. The exceptions are
+     * that, by resubmitting the same value, the operator takes a parameter over and an external author renews its
+     * grant.
      *
-     * @param requested is valid, and has the user as its creator
+     * @param requested the validated parameter, with the calling user as its creator
      */
     ParameterDefinition authorizeUpdate(ParameterDefinition requested, @Nullable ParameterDefinition current) {
         checkChange(current);
@@ -87,7 +89,10 @@ final class ParameterPermissions {
         return copy;
     }
 
-    /** Policies choose the exchanges and queues of an upstream, so each link checks its own when it runs. */
+    /**
+     * Returns why the author may not use this parameter, or null. For an upstream only the vhosts are checked: policies
+     * select its exchanges and queues, so each link checks those at run time.
+     */
     private @Nullable String permissionError(ParameterDefinition parameter) {
         if (parameter.component().equals(ShovelReader.COMPONENT)) {
             return bridgePermissions.refusalReason(Objects.requireNonNull(ShovelReader.read(parameter)));

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The parameters of vhosts and of the cluster, and the name of the cluster. */
+/** Routes for vhost parameters, global parameters and the cluster name. */
 public final class ParameterResource {
     public static final Set<String> COMPONENTS =
             Set.of(ShovelReader.COMPONENT, UpstreamReader.UPSTREAM, UpstreamReader.SET, "vhost-limits");
@@ -139,14 +139,18 @@ public final class ParameterResource {
         return image().parameter(request.vhost(), request.pathParam("component"), request.pathParam("name"));
     }
 
-    /** A definitions file may bring a dynamic shovel with the name of a static one. That one can be changed. */
+    /** Rejects changes to a static shovel, unless an import has created a dynamic shovel of the same name. */
     private void refuseIfStatic(VhostName vhost, String component, String name) {
         if (component.equals(ShovelReader.COMPONENT) && image().parameter(vhost, component, name) == null) {
             shovels.refuseIfStatic(vhost, name);
         }
     }
 
-    /** A valid parameter of a known component. @param creator null for the operator */
+    /**
+     * Validates a parameter of a known component and returns its definition.
+     *
+     * @param creator null for the operator
+     */
     public static ParameterDefinition parseDefinition(
             VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {
@@ -170,7 +174,7 @@ public final class ParameterResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        // This is how release 0.3.0 promoted a vhost.
+        // Compatibility: release 0.3.0 promoted a vhost by deleting this shovel.
         if (request.pathParam("component").equals(ShovelReader.COMPONENT)
                 && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
                 && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE) {

@@ -24,13 +24,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change of policies would do to queues and exchanges. It looks at every queue whose effective policy differs, so also at
- * those that a policy no longer matches. One thread.
+ * Previews the effects of a policy change on queues and exchanges. Covers every queue whose effective policy changes,
+ * including those that the policy no longer matches. Not thread-safe.
  */
 final class PolicyEffects {
     private static final int MAX_LISTED_QUEUES = 100;
 
-    /** The form asks at each pause in typing. For more queues, figures that are some seconds old have to do. */
+    /**
+     * Above this number of queues, cached statistics are used, because the form requests a preview at every pause in
+     * typing.
+     */
     private static final int MAX_QUEUES_FOR_LIVE_STATS = 5_000;
 
     private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();
@@ -50,10 +53,9 @@ final class PolicyEffects {
 
     private PolicyEffects() {}
 
-    /** What a queue holds. */
     private record QueueSize(long messages, long bytes) {}
 
-    /** What some queues hold. */
+    /** Message and byte counts of a set of queues. */
     private record QueueSizes(QueueValues messages, QueueValues bytes) {
         static QueueSizes read(ClusterView cluster, VhostName vhost, List<String> names) {
             if (names.size() > MAX_QUEUES_FOR_LIVE_STATS) {
@@ -61,7 +63,7 @@ final class PolicyEffects {
                         QueueListResource.values(cluster, QueueMeasure.MESSAGES),
                         QueueListResource.values(cluster, QueueMeasure.BYTES));
             }
-            // The form of an unchanged policy asks no queue.
+            // If no queue is affected, skip the requests.
             List<NodeReport> reports = names.isEmpty()
                     ? List.of()
                     : QueueListResource.reports(cluster, new QueueNames(Map.of(vhost.value(), names)));
@@ -70,7 +72,7 @@ final class PolicyEffects {
                     QueueListResource.values(reports, QueueMeasure.BYTES));
         }
 
-        /** Null if the queue has no leader that has answered. */
+        /** Returns the queue's size, or null if it has no leader or the leader did not respond. */
         @Nullable
         QueueSize of(QueuePlacement queue) {
             NodeName leader = queue.leader();
@@ -88,7 +90,7 @@ final class PolicyEffects {
 
     private record Change(QueueCondition current, QueueCondition next) {}
 
-    /** @param usage of the policy that changes */
+    /** @param usage the usage of the policy being changed */
     static PolicyPreview of(ClusterView cluster, ClusterImage before, ClusterImage after, PolicyUsage usage) {
         VhostName vhost = new VhostName(usage.vhost());
         SafetyAnalysis current = new SafetyAnalysis(before);
@@ -115,7 +117,7 @@ final class PolicyEffects {
         return effects.preview(usage);
     }
 
-    /** @param knownSize null if the leader does not answer: the queue may then hold anything */
+    /** @param knownSize the queue's size; null if the leader did not respond, in which case the worst is assumed */
     private void add(Change queueChange, @Nullable QueueSize knownSize) {
         QueueSize size = knownSize == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : knownSize;
         PolicyImpact impact = PolicyImpact.of(

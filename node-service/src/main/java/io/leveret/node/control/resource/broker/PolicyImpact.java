@@ -7,8 +7,8 @@ import io.leveret.node.broker.queue.QueueSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The harm that another effective policy may do to one queue. It compares the settings that the leader would work with,
- * so the queue's arguments count, too. Pure.
+ * Detects the harmful effects that a new effective policy may have on one queue. It compares the settings that the
+ * leader would use, so the queue's arguments are taken into account. Deterministic.
  */
 record PolicyImpact(
         QueueSettings oldSettings,
@@ -24,7 +24,7 @@ record PolicyImpact(
                 newPolicy.mirroring());
     }
 
-    /** Whether a lower limit may remove messages from a queue that holds so much. */
+    /** Whether a lowered limit may remove messages from a queue of the given size. */
     boolean mayDropMessages(long messages, long bytes) {
         return messages > 0
                 && (expiresSooner()
@@ -34,7 +34,7 @@ record PolicyImpact(
                         || newSettings.maxLengthBytes() < Math.min(oldSettings.maxLengthBytes(), bytes));
     }
 
-    /** Whether the full queue would drop confirmed messages, where it refused new ones before. */
+    /** Whether a full queue would now drop confirmed messages instead of refusing new ones. */
     boolean switchesToDropHead() {
         return oldSettings.overflow() != QueueSettings.Overflow.DROP_HEAD
                 && newSettings.overflow() == QueueSettings.Overflow.DROP_HEAD
@@ -50,7 +50,10 @@ record PolicyImpact(
                 || (oldSettings.isAtLeastOnce() && !newSettings.isAtLeastOnce());
     }
 
-    /** The end of mirroring does not count, because the preview shows it as dropped mirrors. */
+    /**
+     * Whether mirroring guarantees are relaxed. Disabling mirroring is excluded: the preview shows it as dropped
+     * mirrors.
+     */
     boolean weakensMirroring() {
         return oldMirroring != null
                 && newMirroring != null

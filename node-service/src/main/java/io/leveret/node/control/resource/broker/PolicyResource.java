@@ -27,7 +27,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Policies and operator policies: lists, changes, their current effect, and a preview of a change. */
+/** Routes that list and change policies and operator policies, report their usage, and preview changes. */
 public final class PolicyResource {
     private final ResourceContext resources;
 
@@ -70,7 +70,7 @@ public final class PolicyResource {
                 .add("GET", path + "/{vhost}/{policy}/deletion", request -> previewDeletion(request, isOperator));
     }
 
-    /** The policy as an export has it. */
+    /** Returns the view used in exports, which has no diagnostics. */
     public static PolicyView view(PolicyDefinition policy) {
         return view(policy, null);
     }
@@ -120,7 +120,7 @@ public final class PolicyResource {
                 : new DefinitionChange.DeletePolicy(request.vhost(), request.pathParam("policy"));
     }
 
-    /** A valid policy from a request or a definitions file. An invalid one is refused. */
+    /** Parses a policy from a request or definitions file, and rejects it if it is invalid. */
     public static PolicyDefinition parseDefinition(VhostName vhost, String name, JsonNode body, boolean isOperator) {
         if (!body.has("pattern")) {
             throw ControlApiException.badRequest("[{key_missing,pattern}]");
@@ -158,7 +158,7 @@ public final class PolicyResource {
         return applyTo;
     }
 
-    /** Any number; decimals are cut off. A string of digits is not a number. */
+    /** Parses the priority. Fractions are truncated, and numeric strings are rejected. */
     private static int priority(JsonNode value) {
         if (value.isMissingNode()) {
             return 0;
@@ -174,7 +174,7 @@ public final class PolicyResource {
         return ControlApiException.badRequest(PolicyValidation.refusal(error));
     }
 
-    // ---- what policies do
+    // ---- usage and previews
 
     private HandlerResponse usage(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
@@ -222,7 +222,7 @@ public final class PolicyResource {
         return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
     }
 
-    /** Operator policies compete among themselves by the same rules as policies. */
+    /** Computes a policy's usage. Operator policies follow the same precedence rules, among themselves. */
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The list of queues in three small parts, from which an admin makes any page of it: all names in groups, one figure
- * to sort by, and the rows that the page shows. See docs/operating/management-ui.md.
+ * Serves the queue list as three small responses, from which the admin assembles any page: all names in groups, one
+ * metric to sort by, and the rows of that page. See docs/operating/management-ui.md.
  */
 public final class QueueListResource {
     private final ResourceContext resources;
@@ -99,7 +99,7 @@ public final class QueueListResource {
         return cluster.localReport(placements(cluster.context().store().cluster(), names));
     }
 
-    /** Queues that do not exist are left out. */
+    /** Returns the placements of the named queues, skipping those that do not exist. */
     private static List<QueuePlacement> placements(ClusterImage image, QueueNames names) {
         try {
             return names.names().entrySet().stream()
@@ -119,13 +119,13 @@ public final class QueueListResource {
                 .orElseThrow(ControlApiException::notFound);
     }
 
-    /** One figure of all queues, from recent readings. */
+    /** Returns one metric for all queues, from recent samples. */
     static QueueValues values(ClusterView cluster, QueueMeasure measure) {
         String path = "/node/queue-list/values/" + measure.word();
         return merge(cluster.queryAll(localValues(cluster, measure), path, Map.of(), QueueValues.class));
     }
 
-    /** One figure of the queues in these reports. */
+    /** Returns one metric for the queues in these reports. */
     static QueueValues values(List<NodeReport> reports, QueueMeasure measure) {
         return merge(reports.stream().map(report -> valuesIn(report, measure)).toList());
     }

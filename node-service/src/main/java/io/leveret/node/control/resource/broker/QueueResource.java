@@ -41,7 +41,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Queues: listing, declaring, deleting, purging and synchronising. */
+/** Routes that list, declare, delete, purge and synchronise queues. */
 public final class QueueResource {
     private static final String NO_OWNER = "";
 
@@ -88,7 +88,10 @@ public final class QueueResource {
                 request, resources.cluster(), image, queuesToList(request, image, vhost), new Selection(vhost, null));
     }
 
-    /** Scripts purge and delete what a list shows, so internal queues have a list of their own. */
+    /**
+     * Returns the queues to list. Internal queues are listed separately, because scripts purge and delete whatever a
+     * listing returns.
+     */
     private static Collection<QueueDefinition> queuesToList(
             ControlRequest request, ClusterImage image, VhostName vhost) {
         DefinitionsImage definitions = image.definitions();
@@ -192,8 +195,8 @@ public final class QueueResource {
     }
 
     /**
-     * Declares the queue on the given node, because a new queue is placed on the node of its client unless a policy or
-     * an argument says otherwise. That node does not check the user again.
+     * Forwards the declaration to the requested node, or returns null to declare locally. By default, a new queue is
+     * placed on the node that declares it. That node does not authorise the user again.
      */
     private @Nullable HandlerResponse forwardDeclare(ControlRequest request, QueueName name, String node) {
         ClusterView cluster = resources.cluster();
@@ -250,7 +253,7 @@ public final class QueueResource {
         resources.permissions(request).checkReadQueue(name);
         requireExists(name);
         if (request.login() == null) {
-            // Catches up, because a new queue is defined a moment before it has a handle.
+            // Catch up with the metadata first, because a new queue is defined shortly before it has a handle.
             resources.cluster().image();
             var handle = resources.context().queues().find(name);
             if (handle == null) {
@@ -285,7 +288,11 @@ public final class QueueResource {
                 request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
-    /** Answers here, or lets the node of the queue's leader answer. @param pathSuffix the end of the request's path */
+    /**
+     * Runs the handler if the queue's leader is local, and forwards the request to its node otherwise.
+     *
+     * @param pathSuffix the last segment of the request path
+     */
     private HandlerResponse handleAtLeader(
             ControlRequest request, String pathSuffix, Function<LocalLeaders, HandlerResponse> localHandler) {
         QueueName name = name(request);

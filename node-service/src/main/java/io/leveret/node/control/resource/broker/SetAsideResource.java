@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Lists, restores and discards the messages that this node has set aside: see docs/operating/recovery.md. Only for the
- * operator.
+ * Routes that list, restore and discard the messages this node has set aside: see docs/operating/recovery.md. Operator
+ * only.
  */
 public final class SetAsideResource {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideResource.class);
@@ -72,7 +72,7 @@ public final class SetAsideResource {
                 .toList();
     }
 
-    /** Null if the folder cannot be read: a status must answer all the same. */
+    /** Returns a summary, or null if the directory is unreadable, which must not fail a status request. */
     public static @Nullable SetAsideSummary summary(ResourceContext resources) {
         List<SetAsideQueue> queues = resources.node().setAside().listWithTimeout();
         return queues == null
@@ -106,10 +106,10 @@ public final class SetAsideResource {
     }
 
     /**
-     * One step of a restore. The caller sends each answer as the next request.
+     * One step of a restore. The caller sends each response back as the next request.
      *
-     * @param vhost with {@code name}: the queue to fill; null for the one that the messages came from
-     * @param next null: the queue tells how many it has got already
+     * @param vhost together with {@code name}, the target queue; null for the messages' original queue
+     * @param next the read position; if null, it is derived from the number of messages that the queue has received
      */
     record RestoreStep(
             @Nullable String vhost,
@@ -128,7 +128,7 @@ public final class SetAsideResource {
                         request,
                         () -> setAside().skip(setAsideQueue, sendToLeader(queue, setAsideQueue, 1, List.of())));
         SetAsideStore.Page page = readFromDisk(request, () -> setAside().read(setAsideQueue, cursor));
-        // The count of a queue begins again when it is purged or deleted.
+        // The queue's restore count is reset when it is purged or deleted.
         boolean isAccepted = sendToLeader(queue, setAsideQueue, cursor.messages() + 1, page.messages())
                 >= page.next().messages();
         boolean isDone = isAccepted && page.messages().isEmpty();
@@ -140,7 +140,7 @@ public final class SetAsideResource {
                 queue.queue().vhost().value(), queue.queue().value(), isAccepted ? page.next() : null, isDone));
     }
 
-    /** Declares the queue as it was, if it does not exist. */
+    /** Returns the target queue, redeclaring the original queue if it no longer exists. */
     private QueuePlacement resolveTarget(SetAsideQueue setAsideQueue, RestoreStep step, String author) {
         QueueDefinition original = setAsideQueue.queue();
         String vhost = step.vhost();
@@ -188,7 +188,7 @@ public final class SetAsideResource {
         return queue;
     }
 
-    /** Gives messages to the leader, as the restore of a backup does. @return how many of all the queue has got */
+    /** Sends messages to the leader, like a backup restore. Returns the total number restored so far. */
     private long sendToLeader(
             QueuePlacement queue,
             SetAsideQueue setAsideQueue,
@@ -235,7 +235,7 @@ public final class SetAsideResource {
         T run() throws IOException;
     }
 
-    /** Not found if another command has restored or discarded the messages during the work. */
+    /** Runs a disk read. Responds with 404 if another command has restored or discarded the messages meanwhile. */
     private <T> T readFromDisk(ControlRequest request, DiskOperation<T> operation) {
         try {
             return runOnDisk(operation);

@@ -23,7 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
-/** Shows the newest messages of a queue, without taking them. */
+/** Shows the newest messages of a queue without consuming them. */
 public final class TailResource {
     private static final String NO_OWNER = "";
 
@@ -42,7 +42,7 @@ public final class TailResource {
         resources.permissions(request).checkBrowseQueue(name);
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
-        // This refuses an exclusive queue, whose messages only its connection may read.
+        // Opening the queue rejects an exclusive one, which only its own connection may read.
         Await.result(resources.vhost(name.vhost()).openQueue(name.value(), NO_OWNER));
         String path = PercentEncoding.path("queues", request.pathParam("vhost"), request.pathParam("queue"), "tail");
         return forwarder.handleOrForward(
@@ -70,7 +70,7 @@ public final class TailResource {
     private static TailedMessage.Content content(Message message, boolean isTruncated) {
         byte[] body = message.body();
         CharBuffer text = CharBuffer.allocate(body.length);
-        // A text that is cut within a character is still a text.
+        // Text that is truncated in the middle of a character still counts as text.
         boolean isText = !StandardCharsets.UTF_8
                 .newDecoder()
                 .decode(ByteBuffer.wrap(body), text, !isTruncated)

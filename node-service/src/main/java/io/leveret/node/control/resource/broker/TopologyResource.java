@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The topology of a vhost, for a picture: from its exchanges on, or around the exchanges and queues that are asked for. */
+/**
+ * Serves a vhost's topology for the diagram, either downstream of its exchanges or around the requested exchanges and
+ * queues.
+ */
 public final class TopologyResource {
     private final ResourceContext resources;
 

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Vhosts and their limits. */
+/** Routes for vhosts and their limits. */
 public final class VhostResource {
     private static final String QUEUE_TYPE = "default_queue_type";
     private static final String LIMITS_COMPONENT = "vhost-limits";
@@ -196,12 +196,12 @@ public final class VhostResource {
         }
     }
 
-    /** Whether this overrides the node's default for a new vhost. Exports and tools write "undefined" for none. */
+    /** Whether the value overrides the node's default queue type. Exports and tools write "undefined" for none. */
     public static boolean specifiesQueueType(String type) {
         return !type.isEmpty() && !type.equals("undefined");
     }
 
-    /** The default type from a request or a definitions file; null if it names none. */
+    /** Parses a default queue type from a request or a definitions file; null if none is specified. */
     public static @Nullable String parseQueueType(String type) {
         return switch (type) {
             case "classic", "quorum" -> type;
@@ -220,7 +220,7 @@ public final class VhostResource {
         }
     }
 
-    /** The tags, from a list or from a text with commas. */
+    /** Parses tags from a JSON array or a comma-separated string. */
     public static List<String> parseTags(JsonNode tags) {
         if (tags.isArray()) {
             return tags.values().stream().map(tag -> tag.asString("")).toList();
@@ -235,7 +235,6 @@ public final class VhostResource {
         return resources.submitAndRespond(request, new DefinitionChange.DeleteVhost(request.vhost()));
     }
 
-    /** The limits of a vhost, by name. */
     static Map<String, Integer> limits(DefinitionsImage image, VhostName vhost) {
         ParameterDefinition parameter = image.parameter(vhost, LIMITS_COMPONENT, LIMITS_NAME);
         return parameter != null && parameter.value() instanceof Map<?, ?> map ? Limits.toView(map) : Map.of();

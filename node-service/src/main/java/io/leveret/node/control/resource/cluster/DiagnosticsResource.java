@@ -30,8 +30,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The log, the threads, the settings and the machine of this process. Only for the operator. Most of it answers while the
- * broker is stopped or starting, when it is needed most.
+ * Routes for this process's log, threads, settings and host. Operator only. Most of them also work while the broker is
+ * stopped or starting, when they are needed most.
  */
 public final class DiagnosticsResource {
     private final ResourceContext resources;
@@ -101,7 +101,7 @@ public final class DiagnosticsResource {
         return event;
     }
 
-    /** How this process was started. */
+    /** The process id, host, log location, JVM arguments and environment of this process. */
     record RuntimeInfo(long pid, String host, String log, List<String> arguments, Map<String, String> variables) {}
 
     private static HandlerResponse runtime() {
@@ -137,7 +137,7 @@ public final class DiagnosticsResource {
         return HandlerResponse.ok(byName);
     }
 
-    /** Java asks the resolver of the system, so its files are the settings. */
+    /** Reports the system resolver's configuration, which is what the JVM uses for name lookups. */
     private static HandlerResponse resolver() {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("lookup", readConfigValues("/etc/nsswitch.conf", "hosts:"));

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The feature flags. */
+/** Routes for feature flags. */
 public final class FeatureResource {
-    /** Scripts ask for these. They are always on. */
+    /** RabbitMQ's feature flags, which are always reported as enabled because scripts check for them. */
     private static final List<FeatureView> RABBITMQ_FLAGS = List.of(
             feature("classic_mirrored_queue_version", "Support setting version for classic mirrored queues"),
             feature("classic_queue_type_delivery_support", "Bug fix for classic queue deliveries using mixed versions"),

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes a node that is down from the cluster. The caller must accept what is lost by that. */
+/** Routes that remove a down node from the cluster. The caller must explicitly accept any message loss. */
 public final class ForgetResource {
     private static final Logger LOG = LoggerFactory.getLogger(ForgetResource.class);
     private static final int MAX_LISTED_QUEUES = 5;
@@ -73,7 +73,8 @@ public final class ForgetResource {
                 "--force");
         MetadataStore store = resources.requireWritable().store();
         if (image.node(node) == null) {
-            // It has never been up, and only a node with a record can be forgotten. A witness gets no queue meanwhile.
+            // The node has never been up, but ForgetNode needs a record. Register it as a witness, which gets no
+            // queues.
             Await.outcome(
                     store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), NodeRole.WITNESS, Set.of())));
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));
@@ -82,7 +83,7 @@ public final class ForgetResource {
         LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
         atRiskQueues.forEach(
                 queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
-        // The operator may stop the next node at once.
+        // Wait until the node is no longer a voter, because the operator may stop another node immediately.
         Await.result(store.whenVoterRemoved(node));
         return toResponse(atRiskQueues);
     }
@@ -95,7 +96,7 @@ public final class ForgetResource {
         return AtRiskQueue.of(image, nodeName(request));
     }
 
-    /** The broker is stopped, and the majority is gone. The node is forgotten by a forced start. */
+    /** Forgets a node while the broker is stopped and there is no majority. It takes effect through a forced boot. */
     private HandlerResponse forgetOffline(ControlRequest request) {
         List<AtRiskQueue> atRiskQueues = storedAtRiskQueues(request);
         rejectIfDataLoss(

@@ -33,11 +33,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The health checks for monitoring. They answer 200 or 503, with a sentence. */
+/** Health check routes for monitoring. Each responds with 200, or with 503 and a reason. */
 public final class HealthResource {
     private static final Map<String, Double> DAYS_PER_UNIT =
             Map.of("days", 1.0, "weeks", 7.0, "months", 365 / 12.0, "years", 365.0);
-    /** Other names that RabbitMQ takes for its listeners. */
+    /** Alternative protocol names that RabbitMQ accepts for its listeners. */
     private static final Map<String, String> PROTOCOL_ALIASES = Map.of(
             "stomps", "stomp/ssl",
             "stomp/tls", "stomp/ssl",
@@ -114,7 +114,7 @@ public final class HealthResource {
                 : alarms(nodeReports, "on the node");
     }
 
-    /** Whether all live nodes are known to reach each other. */
+    /** Checks that all live nodes are known to reach each other. */
     private HandlerResponse checkNetworkPartitions() {
         if (!resources.context().store().hasMajority()) {
             return failed(Map.of("status", "failed", "reason", QuorumRisk.PAUSED.reason()));
@@ -139,7 +139,7 @@ public final class HealthResource {
         return alarms(resources.cluster().reports(Set.of(Part.NODE), Selection.ALL), "in the cluster");
     }
 
-    /** The alarms of this node, without a request to the others. */
+    /** Checks this node's alarms without contacting other nodes. */
     private HandlerResponse checkLocalAlarms() {
         NodeReport localReport = Await.result(resources.cluster().localReport(Set.of(Part.NODE), Selection.ALL));
         return alarms(List.of(localReport), "on the node");
@@ -242,7 +242,7 @@ public final class HealthResource {
                         protocols));
     }
 
-    /** Whether a mirrored queue would stop or lack messages if this node stopped. */
+    /** Fails if stopping this node would make a mirrored queue unavailable or incomplete. */
     private HandlerResponse checkMirrorSyncCritical() {
         MetadataStore store = resources.context().store();
         ClusterImage image = resources.cluster().image();
@@ -302,7 +302,7 @@ public final class HealthResource {
                 .toList();
     }
 
-    /** Release 0.3.0 called the virtual host {@code vhost}. */
+    /** Describes a queue. The {@code vhost} field is kept for clients of release 0.3.0. */
     private static Map<String, String> describe(QueueDefinition queue) {
         String name = queue.name().value();
         String vhost = queue.name().vhost().value();

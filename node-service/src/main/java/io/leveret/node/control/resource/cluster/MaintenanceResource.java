@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Drains and revives nodes, and spreads the replicas and leaders of queues. */
+/** Routes that drain and revive nodes, and rebalance queue replicas and leaders. */
 public final class MaintenanceResource {
     private static final long LOAD_SAMPLE_SECONDS = 2;
     private static final String LOCAL_PATH = "/node/maintenance";
@@ -83,7 +83,7 @@ public final class MaintenanceResource {
         return HandlerResponse.noContent();
     }
 
-    /** The same as {@code node/maintenance}, for the node that the path names. */
+    /** Returns a handler that serves {@code node/maintenance} on the node named in the path. */
     private Routes.Handler atNode(Supplier<HandlerResponse> localHandler) {
         return request -> {
             RequestForwarder forwarder = new RequestForwarder(resources.cluster());
@@ -92,7 +92,7 @@ public final class MaintenanceResource {
         };
     }
 
-    /** By the name of each node that answers soon. */
+    /** Returns the maintenance status of each node that responds promptly, by node name. */
     private HandlerResponse progressOfAllNodes() {
         ClusterView cluster = resources.cluster();
         Map<String, @Nullable Object> progressByNode = new TreeMap<>();
@@ -103,7 +103,7 @@ public final class MaintenanceResource {
         return HandlerResponse.ok(progressByNode);
     }
 
-    /** @param isSynchronising mirrors that are not in sync will be, so that their queues can move */
+    /** @param isSynchronising whether out-of-sync mirrors will be synchronised, so that their queues can move */
     private HandlerResponse progress(boolean isSynchronising) {
         ControlContext context = resources.context();
         ClusterImage image = resources.cluster().image();
@@ -170,7 +170,7 @@ public final class MaintenanceResource {
         }
     }
 
-    /** How many messages enter and leave each queue in the next moments. */
+    /** Measures how many messages enter and leave each queue over a short interval. */
     private Map<QueueName, Long> measureLoads() {
         Map<QueueName, Long> before = messageTotals();
         try {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The members of the cluster, each in its own words. It needs neither a majority nor a running broker. */
+/** Lists the cluster's members, each with its self-reported state. Needs neither a majority nor a running broker. */
 public final class MemberResource {
     private static final String MEMBERS_PATH = "node/process/members";
     private static final long RESPONSE_TIMEOUT_SECONDS = 3;
@@ -48,20 +48,20 @@ public final class MemberResource {
             KnownMembers reported = future.join();
             members.put(reported.self().name(), reported.self());
             if ("leader".equals(reported.self().raft())) {
-                // It alone knows the learners.
+                // Only the Raft leader has the list of learners.
                 reported.others().forEach(other -> members.putIfAbsent(other.name(), other));
             }
         }
         return new ArrayList<>(members.values());
     }
 
-    /** Never fails. */
+    /** Queries a member. The future never fails: on an error, the member is reported as unreachable. */
     private CompletableFuture<KnownMembers> queryMember(MemberView member, KnownMembers local) {
         String control = member.control();
         if (control == null) {
             return CompletableFuture.completedFuture(singleMember(member));
         }
-        // A malformed address fails the stage, not the call.
+        // Composed so that a malformed address fails the stage instead of throwing.
         return CompletableFuture.completedFuture(control)
                 .thenCompose(address -> resources.peers().request(address, "GET", "/" + MEMBERS_PATH, new byte[0]))
                 .thenApply(response -> parseResponse(member, response, local))
@@ -82,7 +82,7 @@ public final class MemberResource {
         if (isInOtherCluster || !self.name().equals(member.name())) {
             return withState(member, "foreign");
         }
-        // A process without a broker knows less of its past than the cluster does.
+        // A process whose broker is stopped reports no boot, so prefer the cluster's record of it.
         return self.boot() == null && member.boot() != null
                 ? singleMember(member.found(String.valueOf(self.state()), self.version(), self.waitsFor())
                         .with(self.setAside()))

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The last minutes of one object, for charts. */
+/** Routes for the last few minutes of one object's metrics, for charts. */
 public final class MetricHistoryResource {
     private static final int MAX_METRICS = 32;
 

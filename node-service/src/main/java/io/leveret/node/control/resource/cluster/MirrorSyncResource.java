@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Starts the synchronisation of many queues at once, on the nodes of their leaders. */
+/** Routes that start mirror synchronisation for many queues, on the nodes of their leaders. */
 public final class MirrorSyncResource {
     private static final String LOCAL_PATH = "node/mirror-sync";
 
@@ -47,7 +47,7 @@ public final class MirrorSyncResource {
         return HandlerResponse.ok(new SyncRequest.Result(started, Math.max(0, requested - started)));
     }
 
-    /** Completes with the number of this node's queues that have begun. */
+    /** Starts synchronising the matching queues that this node leads, and completes with the number started. */
     static CompletableFuture<Long> start(ControlContext context, ClusterImage image, SyncRequest request) {
         NodeName self = context.store().localNode();
         List<CompletableFuture<Boolean>> results = queuesNeedingSync(

@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/** Requests that concern this node alone: its process, and its report to the other nodes. */
+/** Routes that concern only this node: control of its process, and its reports to other nodes. */
 public final class NodeResource {
     private final ResourceContext resources;
 
@@ -72,7 +72,7 @@ public final class NodeResource {
         return Map.of("state", resources.node().state());
     }
 
-    /** The broker of this node. The request is refused as unavailable while it is stopped. */
+    /** Returns the state of this node's broker, or 503 while it is stopped. */
     private HandlerResponse brokerState(ControlRequest request) {
         resources.context();
         return HandlerResponse.ok(state());
@@ -108,7 +108,7 @@ public final class NodeResource {
         return Await.result(resources.discoveryClient().discover(address.control()));
     }
 
-    /** A question of another node about itself. */
+    /** Handles another node's query about that node's own membership. */
     private HandlerResponse handlePeerQuery(ControlRequest request, BiFunction<MemberControl, NodeName, Object> query) {
         MemberControl member = resources.node().memberControl();
         NodeName requester = new NodeName(request.pathParam("node"));
@@ -191,7 +191,7 @@ public final class NodeResource {
         });
     }
 
-    /** Runs an action of the process. A failure is answered with its reason. */
+    /** Runs a process-level action, and maps an {@link IllegalStateException} to a 400 error with its message. */
     static HandlerResponse withErrorMapping(Supplier<HandlerResponse> action) {
         try {
             return action.get();
@@ -234,7 +234,7 @@ public final class NodeResource {
         return HandlerResponse.noContent();
     }
 
-    /** Forwards a read-only request for a node whose own link to the target is broken. */
+    /** Relays a read-only request on behalf of a node whose own link to the target is broken. */
     private HandlerResponse relay(ControlRequest request) {
         String path = request.query().getOrDefault("path", "");
         String prefix = request.method().equals("GET") ? "/" : "/node/queue-list/";

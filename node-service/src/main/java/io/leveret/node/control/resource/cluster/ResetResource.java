@@ -8,7 +8,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 
-/** Lets nodes forget their rates and the earlier values of their figures. */
+/** Routes that reset the message rates and metric history of nodes. */
 public final class ResetResource {
     private final ResourceContext resources;
 

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says which queues are incomplete, and what the stop or loss of nodes would do. It changes nothing. */
+/** Read-only routes that list incomplete queues, and forecast the effect of stopping or losing nodes. */
 public final class SafetyResource {
     private final ResourceContext resources;
 
@@ -45,7 +45,7 @@ public final class SafetyResource {
             throw ControlApiException.badRequest(
                     "name the nodes in either 'lose' or 'stop', or zones in 'lose-zone', separated by commas");
         }
-        // A paused or lagging node would answer for the past.
+        // Require current metadata, since a paused or lagging node would give a stale result.
         ClusterImage image = Await.result(resources.requireWritable().store().clusterUpToDate());
         List<NodeName> nodes = Stream.concat(
                         splitNames(lost + stopped).map(name -> resolveMember(image, name)),
@@ -75,7 +75,7 @@ public final class SafetyResource {
         return members;
     }
 
-    /** By its name, or by the part before the {@code @} if only one member has that. */
+    /** Finds a member by its full name, or by the part before the {@code @} if that is unambiguous. */
     private static NodeName resolveMember(ClusterImage image, String name) {
         List<NodeName> matches = image.nodes().keySet().stream()
                 .filter(node -> node.value().equals(name) || node.value().startsWith(name + "@"))
@@ -106,7 +106,7 @@ public final class SafetyResource {
         return HandlerResponse.ok(nodes);
     }
 
-    /** @param messages about how many the leader lacks; null if unknown */
+    /** @param messages the estimated number of messages that the leader is missing; null if unknown */
     private record IncompleteQueue(
             String vhost, String name, @Nullable Long messages) {}
 

@@ -18,15 +18,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that answer one {@link QueueCopyRequest.Checksum}. The leader chooses them, and another thread computes the checksums.
- * Pure. Bound: {@link #MAX_MESSAGES} messages and {@link MessageFragment#MAX_BYTES}, or one larger message.
+ * The messages covered by the response to one {@link QueueCopyRequest.Checksum}. The leader selects them, and another
+ * thread computes their checksums. Deterministic. Bound: {@link #MAX_MESSAGES} messages and
+ * {@link MessageFragment#MAX_BYTES}, or a single larger message.
  *
- * @param to see {@link QueueCopyResponse.Checksums}, also for {@code last}
+ * @param to like {@code last}, as defined in {@link QueueCopyResponse.Checksums}
  */
 public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId last) {
     public static final int MAX_MESSAGES = 1024;
 
-    /** The oldest committed messages among the ids. Null while a new leader does not know what is committed. */
+    /** Selects the oldest committed messages among the ids. Returns null while a new leader has no commit point. */
     public static @Nullable ChecksumPage select(LeaderCore core, IdRangeSet ids) {
         MessageId committed = core.committed();
         if (committed.epoch() != core.epoch() && !committed.equals(core.state().end())) {
@@ -46,13 +47,13 @@ public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId l
                 live.count() == 0 ? MessageId.ZERO : live.newest(1).get(0).id().min(committed));
     }
 
-    /** Whether the read has left out no message but those that have left the queue meanwhile. */
+    /** Returns whether every selected message was read, except those that have since left the queue. */
     public boolean isFullyRead(List<MessageCopy> copies, LiveMessages live) {
         Set<MessageId> ids = copies.stream().map(MessageCopy::id).collect(Collectors.toSet());
         return messages.stream().allMatch(message -> ids.contains(message.id()) || !live.contains(message.id()));
     }
 
-    /** It reads every byte, so it must not run on an event loop. */
+    /** Computes the checksums. Reads every byte, so it must not run on an event loop. */
     public QueueCopyResponse.Checksums toResponse(long incarnation, List<MessageCopy> copies) {
         MessageDigest digest;
         try {
@@ -69,7 +70,7 @@ public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId l
                         .toList());
     }
 
-    /** It leaves out what rightly differs between the clusters: the origin, and the flag redelivered. */
+    /** Excludes the publish id and the redelivered flag, which legitimately differ between clusters. */
     private static long checksum(MessageCopy copy, MessageDigest digest) {
         Message message = copy.message();
         RecordWriter header = new RecordWriter();

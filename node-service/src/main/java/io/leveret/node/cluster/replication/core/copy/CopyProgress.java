@@ -4,12 +4,13 @@ import io.leveret.node.broker.message.MessageId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the passive copy of a queue is.
+ * The replication progress of one passive queue.
  *
- * @param syncedUntilMillis it has what was confirmed before this time, and nothing that was settled before; 0: not complete
- * @param syncedUpToId at that time the active queue ended with this id
- * @param status null until the copy is compared
- * @param error why the last round has failed for this queue
+ * @param syncedUntilMillis the time up to which all confirms and settlements have been replicated, or 0 if the queue is
+ *     incomplete
+ * @param syncedUpToId the active queue's last id at that time
+ * @param status null until the queues have been compared
+ * @param error the reason why the last round failed for this queue, or null
  */
 public record CopyProgress(
         String queue,

@@ -4,15 +4,15 @@ import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.Arrays;
 
 /**
- * A message on its way to a passive cluster, or a part of a large one.
+ * A message in transit to a passive cluster, or one fragment of a large message.
  *
- * @param copy with this part of the body
- * @param bodyBytes the length of the whole body
+ * @param copy the message with this fragment as its body
+ * @param bodyBytes the length of the complete body
  */
 public record MessageFragment(MessageCopy copy, int offset, int bodyBytes) {
     static final int MAX_BYTES = 2 << 20;
 
-    /** The part from an offset on. It has no origin, because node numbers mean nothing in another cluster. */
+    /** Returns the fragment at an offset. It has no publish id, as node numbers are specific to a cluster. */
     static MessageFragment of(MessageCopy message, int offset) {
         byte[] body = message.message().body();
         byte[] slice = body.length <= MAX_BYTES

@@ -8,7 +8,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.cluster.replication.core.ReplicaRecordCodec;
 import java.util.List;
 
-/** Encodes the calls of a replication link and their answers: see docs/internals/formats.md, "Replication link". */
+/** Encodes a replication link's requests and responses. See docs/internals/formats.md, "Replication link". */
 public final class QueueCopyCodec {
     private static final int MAX_BODY_BYTES = 128 << 20;
 
@@ -66,7 +66,7 @@ public final class QueueCopyCodec {
         out.putFixedLong(session);
     }
 
-    /** @throws CodecException when the bytes are no call */
+    /** @throws CodecException if the bytes are not a valid request */
     public static QueueCopyRequest readRequest(RecordReader in) {
         int type = in.getByte();
         return switch (type) {
@@ -130,7 +130,7 @@ public final class QueueCopyCodec {
         }
     }
 
-    /** @throws CodecException when the bytes are no answer */
+    /** @throws CodecException if the bytes are not a valid response */
     public static QueueCopyResponse readResponse(RecordReader in) {
         int type = in.getByte();
         return switch (type) {
@@ -165,7 +165,7 @@ public final class QueueCopyCodec {
         };
     }
 
-    /** With this flag, release 1.0.0 drops messages without evidence. */
+    /** Skips an obsolete flag. When it is set, release 1.0.0 drops messages without evidence of their deletion. */
     private static <T> T skipUnusedFlag(T value, RecordReader in) {
         in.getFlag();
         return value;
@@ -215,7 +215,7 @@ public final class QueueCopyCodec {
         return id;
     }
 
-    /** Ids of messages, whose runs never cross epochs. */
+    /** Reads a set of message ids, whose ranges must not span epochs. */
     private static IdRangeSet readMessageIds(RecordReader in) {
         IdRangeSet ids = in.getRanges();
         if (ids.size() == Long.MAX_VALUE) {

@@ -22,16 +22,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the calls of replication links at one leader, which has a {@link QueueCopySource} for each passive copy, or a {@link
- * QueueCopySink} if it is the copy. Pure; owned by the queue's executor. Bounds: {@link #MAX_SOURCES} feeds, and one call of each
- * session.
+ * Handles the requests of replication links at one leader. An active leader has a {@link QueueCopySource} per passive
+ * queue, and a passive leader has a {@link QueueCopySink}. Deterministic; owned by the queue's executor. Bounds:
+ * {@link #MAX_SOURCES} sources, and one request per session.
  */
 public final class QueueCopyHandler {
     private static final int MAX_SOURCES = 4;
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int MAX_PAGE_MESSAGES = 1024;
 
-    /** Reads messages, in this call or later. The result lacks those that cannot be read. */
+    /** Reads messages, synchronously or asynchronously. Unreadable messages are omitted from the result. */
     @FunctionalInterface
     public interface MessageReader {
         void read(List<LiveMessage> messages, Consumer<List<MessageCopy>> callback);
@@ -45,7 +45,7 @@ public final class QueueCopyHandler {
     private final MessageReader reader;
     private final Supplier<QueueMode> mode;
 
-    /** By session, the least recently used first. */
+    /** Sources by session id, least recently used first. */
     private final Map<Long, QueueCopySource> sources = new LinkedHashMap<>(2, 1, true);
 
     private final ArrayDeque<PendingPut> pendingPuts = new ArrayDeque<>(0);
@@ -71,8 +71,8 @@ public final class QueueCopyHandler {
     }
 
     /**
-     * @param budget the bytes that all queues of the node may still send for this request
-     * @param callback gets the answer once, in this call or later
+     * @param budget the remaining bytes that all queues of the node may send for this request
+     * @param callback receives the response exactly once, synchronously or asynchronously
      */
     public void handle(
             QueueCopyRequest request, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> callback) {
@@ -91,7 +91,7 @@ public final class QueueCopyHandler {
         }
     }
 
-    /** Whether everything that this leader has inherited is committed, and no handover has begun. */
+    /** Returns whether all inherited events are committed, and the leader is not refusing publishes. */
     private boolean isLeaderReady() {
         MessageId committed = log.committed();
         return log.placement().isOpened()
@@ -127,7 +127,7 @@ public final class QueueCopyHandler {
             return;
         }
         Consumer<List<MessageCopy>> respond = copies -> {
-            // A switchover must not leave the messages of an abandoned replica behind.
+            // A switchover must wait until the messages of abandoned replicas have been merged.
             boolean isQuiescent = core.isQuiescent()
                     && !queue.hasDeadLettersAtRisk()
                     && (mode.get() != QueueMode.PAUSED || log.unmergedReplicas().isEmpty());
@@ -194,14 +194,14 @@ public final class QueueCopyHandler {
                                 : new QueueCopyResponse.Refused("a message cannot be read from disk")));
     }
 
-    /** Answers the puts that are on all needed disks. */
+    /** Responds to the puts that are on disk on all needed replicas. */
     public void endOfBatch() {
         while (!pendingPuts.isEmpty() && pendingPuts.element().lastEvent.compareTo(log.durable()) <= 0) {
             pendingPuts.remove().callback.accept(new QueueCopyResponse.Stored());
         }
     }
 
-    /** Forgets the sessions of links that have gone. */
+    /** Removes invalid and idle sessions. */
     public void tick(long nowNanos) {
         sources.values().removeIf(source -> source.isInvalid() || nowNanos - source.lastUsedNanos > IDLE_TIMEOUT_NANOS);
         if (sink != null && nowNanos - sink.lastUsedNanos > IDLE_TIMEOUT_NANOS) {
@@ -209,7 +209,7 @@ public final class QueueCopyHandler {
         }
     }
 
-    /** The leadership is over. */
+    /** Ends the pending requests when the leadership ends. */
     public void close() {
         isClosed = true;
         pendingPuts.forEach(put -> put.callback.accept(new QueueCopyResponse.SessionEnded()));

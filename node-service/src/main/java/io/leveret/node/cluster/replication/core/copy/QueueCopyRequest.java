@@ -5,39 +5,40 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.List;
 
 /**
- * What the replication link of a passive cluster asks the leader of a queue: see docs/internals/replication.md, "Passive
- * clusters". A session begins with the range at {@link MessageId#ZERO}, on both sides, and ends with any failure.
+ * A request from a passive cluster's replication link to a queue's leader. See docs/internals/replication.md,
+ * "Passive clusters". On both sides, a session starts with the range at {@link MessageId#ZERO} and ends on any failure.
  */
 public sealed interface QueueCopyRequest {
-    /** Asks the passive leader for its messages from this id on. */
+    /** Requests the passive leader's live ids, starting at {@code from}. */
     record Survey(long session, MessageId from) implements QueueCopyRequest {}
 
-    /** Shows the active leader what the passive one holds. */
+    /** Sends the passive leader's live ids to the active leader for comparison. */
     record Compare(long session, QueueCopyResponse.LiveIds liveIds) implements QueueCopyRequest {}
 
-    /** Asks the active leader for the messages that the copy lacks, and for those that have left since the last pull. */
+    /** Requests the messages that the passive queue lacks, and the ids removed since the last pull. */
     record Pull(long session) implements QueueCopyRequest {}
 
     /**
-     * Changes the passive queue. Answered when the result is on all needed disks.
+     * Applies changes to the passive queue. Completes when they are on disk on all needed replicas.
      *
-     * @param known ids that the active leader knows, so that the way back can tell settled messages from unknown ones
+     * @param known the ids that are live or settled on the active leader, so that a failback can distinguish settled
+     *     messages from unknown ones
      */
     record Put(long session, List<MessageFragment> fragments, IdRangeSet known, IdRangeSet removed)
             implements QueueCopyRequest {}
 
-    /** Reads the oldest of these messages at the passive leader, to set them aside. */
+    /** Reads the oldest of the given messages from the passive leader, so that they can be set aside. */
     record Read(IdRangeSet ids) implements QueueCopyRequest {}
 
-    /** Asks a leader for the checksums of its oldest committed messages among these ids. It needs no session. */
+    /** Requests the checksums of the oldest committed messages among the ids. Needs no session. */
     record Checksum(IdRangeSet ids) implements QueueCopyRequest {}
 
-    /** Asks the leader of an auto-delete queue whether it has consumers, or waits for their return. */
+    /** Queries whether an auto-delete queue has consumers, or is waiting for them to reconnect. */
     record GetConsumerStatus() implements QueueCopyRequest {}
 
-    /** Tells the passive leader of an auto-delete queue what the active one has answered to {@link GetConsumerStatus}. */
+    /** Forwards the active leader's response to {@link GetConsumerStatus} to the passive leader. */
     record SetConsumerStatus(boolean isInUse) implements QueueCopyRequest {}
 
-    /** A call for the queue of this name in the link's vhost. */
+    /** A request addressed to a named queue in the link's vhost. */
     record Addressed(String queue, QueueCopyRequest request) {}
 }

@@ -5,35 +5,35 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.List;
 
-/** A leader's answer to a {@link QueueCopyRequest}. */
+/** A leader's response to a {@link QueueCopyRequest}. */
 public sealed interface QueueCopyResponse {
-    /** The call failed, or its outcome is unknown. */
+    /** The request failed, or its outcome is unknown. */
     record Refused(String reason) implements QueueCopyResponse {}
 
-    /** The leader does not have the session: compare again. */
+    /** The leader does not have the session, so the link must start a new comparison. */
     record SessionEnded() implements QueueCopyResponse {}
 
     /**
-     * The messages in a range of ids.
+     * The live messages in a range of ids.
      *
-     * @param isLast the leader has no later message
+     * @param isLast whether the leader has no later message
      */
     record LiveIds(MessageId from, MessageId to, IdRangeSet live, boolean isLast, QueueMode mode)
             implements QueueCopyResponse {}
 
     /**
-     * The difference up to an id.
+     * The result of a comparison up to the id {@code to}.
      *
-     * @param settled messages of the copy that have left the active queue
-     * @param unknown messages of the copy that the active queue never had, or has lost
+     * @param settled the passive queue's messages that were settled in the active queue
+     * @param unknown the passive queue's messages that the active queue never had, or has lost
      */
     record Compared(MessageId to, IdRangeSet settled, IdRangeSet unknown, IdRangeSet known)
             implements QueueCopyResponse {}
 
     /**
-     * The next changes.
+     * The next batch of changes.
      *
-     * @param sentUpTo every live message up to this id was sent
+     * @param sentUpTo the id up to which every live message has been sent
      * @param committed the last committed event when the pull arrived
      */
     record Batch(
@@ -46,34 +46,33 @@ public sealed interface QueueCopyResponse {
             implements QueueCopyResponse {}
 
     /**
-     * The active queue after a batch.
+     * The state of the active queue after a batch.
      *
-     * @param unsent the messages that were not sent yet
-     * @param quiescentMode the mode of the queue if nothing is in flight; otherwise {@link QueueMode#SERVING}
+     * @param unsent the number of messages that have not been sent yet
+     * @param quiescentMode the queue's mode if nothing is in flight, otherwise {@link QueueMode#SERVING}
      */
     record QueueStatus(long messages, long unsent, QueueMode quiescentMode) {}
 
     /**
-     * The checksums of messages, in the order of their ids.
+     * A page of message checksums, in id order.
      *
-     * @param incarnation of the queue; 0 if it does not exist
-     * @param to the page has all asked messages up to here; {@link MessageId#LAST} if no more follow
-     * @param last no committed message of the queue is later
+     * @param incarnation the queue's incarnation, or 0 if it does not exist
+     * @param to the id up to which the page covers the requested messages, or {@link MessageId#LAST} on the last page
+     * @param last an upper bound for the ids of the queue's committed messages
      */
     record Checksums(long incarnation, MessageId to, MessageId last, List<MessageChecksum> checksums)
             implements QueueCopyResponse {
         public static final Checksums NO_QUEUE = new Checksums(0, MessageId.LAST, MessageId.ZERO, List.of());
     }
 
-    /** The checksum of one message. */
     record MessageChecksum(MessageId id, long checksum) {}
 
-    /** The answer to {@link QueueCopyRequest.GetConsumerStatus} and {@link QueueCopyRequest.SetConsumerStatus}. */
+    /** The response to {@link QueueCopyRequest.GetConsumerStatus} and {@link QueueCopyRequest.SetConsumerStatus}. */
     record ConsumerStatus(boolean isInUse) implements QueueCopyResponse {}
 
-    /** A put is on all needed disks. */
+    /** Confirms that a put is on disk on all needed replicas. */
     record Stored() implements QueueCopyResponse {}
 
-    /** @param to the read has covered all ids up to here; {@link MessageId#LAST} after the last page */
+    /** @param to the id up to which this page covers the request, or {@link MessageId#LAST} on the last page */
     record Page(List<MessageCopy> copies, MessageId to) implements QueueCopyResponse {}
 }

@@ -11,9 +11,9 @@ import io.leveret.node.cluster.replication.core.TailEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes a passive queue as one session of the replication link says. Messages keep the ids that they have in the active
- * cluster. The changes are ordinary events, so the mirrors of the passive queue get them as any others. Pure; owned by the
- * queue's executor. Bound: one large message while it arrives.
+ * Applies the changes of one replication link session to a passive queue. Messages keep their ids from the active
+ * cluster. The changes are logged as ordinary events, so they reach the passive queue's mirrors as usual.
+ * Deterministic; owned by the queue's executor. Bound: one partially received large message.
  */
 final class QueueCopySink {
     final long session;
@@ -34,19 +34,19 @@ final class QueueCopySink {
         this.state = log.state();
     }
 
-    /** Whether the queue differs from what the session has compared and put. */
+    /** Returns whether the queue has diverged from what this session has compared and written. */
     boolean isInvalid() {
         return isInvalid;
     }
 
-    /** The leader has applied an event. A merge or a damaged message changes the queue behind the session's back. */
+    /** Called for each applied event. A merge or a corrupt message changes the queue, and invalidates the session. */
     void onEventApplied(TailEvent event) {
         boolean isPublish =
                 event.event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published;
         isInvalid |= !isApplying && (isPublish || event.isMessageAdded || !event.removed.isEmpty());
     }
 
-    /** Whether all ids lie below the epoch of this leader, so that they name none of its events. */
+    /** Returns whether all ids are from earlier epochs, so that none can collide with this leader's events. */
     boolean hasOnlyEarlierEpochs(QueueCopyRequest.Put put) {
         return (put.known().isEmpty() || put.known().last().epoch() < log.epoch())
                 && put.fragments().stream()
@@ -70,7 +70,7 @@ final class QueueCopySink {
         isApplying = false;
     }
 
-    /** The message, once its last part is here. */
+    /** Adds a fragment. Returns the complete message once its last fragment has arrived, otherwise null. */
     private @Nullable MessageCopy reassemble(MessageFragment fragment) {
         if (fragment.offset() == 0 && fragment.isLast()) {
             return fragment.copy();

@@ -18,35 +18,36 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an active leader remembers of one passive copy: ids only. Nothing waits for the copy, and a message that is settled
- * before the next pull is never sent. Pure; owned by the queue's executor. Bounds: the ids that the copy lacks, {@link
- * #MAX_REMOVED_RANGES} runs, and one large message while it is sent.
+ * The active leader's state for one passive queue, which consists only of ids. The leader never waits for the passive
+ * queue, and a message that is settled before the next pull is never sent. Deterministic; owned by the queue's
+ * executor. Bounds: the ids that the passive queue lacks, {@link #MAX_REMOVED_RANGES} ranges of removed ids, and one
+ * large message in transit.
  */
 public final class QueueCopySource {
-    /** Beyond it the session ends, and a comparison finds the removals. */
+    /** Above this limit the session ends, and the next comparison finds the removals instead. */
     static final int MAX_REMOVED_RANGES = 4 * ReplicaDiff.MAX_ID_RANGES;
 
     private static final int MAX_MESSAGES = 4096;
 
-    /** What a message counts for beside {@link LiveMessage#bytes}, which leaves short properties out. */
+    /** Per-message overhead that is added to {@link LiveMessage#bytes}, which excludes short properties. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     private final LeaderLog log;
     private final ReplicaState state;
     private final LiveMessages live;
 
-    /** Only committed messages are sent: any other may come again under another id. */
+    /** Only committed messages are sent, because an uncommitted one may be resent under another id. */
     private final MessageId committedAtStart;
 
-    /** Each live message up to here was sent, or is {@link #missingIds}. */
+    /** Every live message up to this id has been sent or is in {@link #missingIds}. */
     private MessageId trackedUpTo = MessageId.ZERO;
 
-    /** It may also name ids that are no live messages. */
+    /** Ids that remain to be sent. May include ids that are not live messages. */
     private final IdRangeSet missingIds = new IdRangeSet();
 
     private IdRangeSet removedIds = new IdRangeSet();
 
-    /** How many live messages the copy has. */
+    /** Number of live messages in the passive queue. */
     private long passiveMessageCount;
 
     private @Nullable MessageCopy largeMessage;
@@ -86,7 +87,7 @@ public final class QueueCopySource {
                 diff.known().within(MessageId.ZERO, trackedUpTo).minus(diff.missing()));
     }
 
-    /** The leader has applied an event. */
+    /** Called after the leader has applied an event. */
     void onEventApplied(TailEvent event) {
         if (event.event instanceof ReplicaRecord.Merged merged
                 && merged.copy().id().compareTo(trackedUpTo) <= 0) {
@@ -104,7 +105,7 @@ public final class QueueCopySource {
         }
     }
 
-    /** Begins a pull. @param budget the bytes that all queues of the node may still send @return the messages to read */
+    /** Starts a pull. Returns the messages to read, and deducts their size from the node-wide byte budget. */
     List<LiveMessage> selectMessages(AtomicLong budget) {
         missingIds.addRange(trackedUpTo.next(), log.committed());
         trackedUpTo = log.committed();
@@ -120,7 +121,7 @@ public final class QueueCopySource {
         return selected;
     }
 
-    /** Ends a pull. @param copies those of the chosen messages that could be read, in their order */
+    /** Completes a pull, given those selected messages that could be read, in order. */
     QueueCopyResponse.Batch buildBatch(List<MessageCopy> copies, QueueMode quiescentMode) {
         List<MessageFragment> fragments = new ArrayList<>();
         IdRangeSet sentIds = new IdRangeSet();

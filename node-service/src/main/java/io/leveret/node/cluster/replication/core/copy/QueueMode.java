@@ -1,10 +1,10 @@
 package io.leveret.node.cluster.replication.core.copy;
 
-/** What a leader does for clients, by the role of its vhost. The order is the encoding. */
+/** How a leader serves clients, depending on its vhost's role. The ordinals are part of the wire format. */
 public enum QueueMode {
     SERVING,
-    /** A switchover has begun: publishes in flight and acks are taken, but nothing is delivered or expires. */
+    /** During a switchover: in-flight publishes and acks are accepted, but nothing is delivered or expires. */
     PAUSED,
-    /** Publishes wait at their origins. Only the replication link changes the queue. */
+    /** Publishes wait at their origins, and only the replication link modifies the queue. */
     PASSIVE
 }

@@ -10,44 +10,44 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a replication link for one queue, and how far its copy is.
+ * Drives the replication link's sessions for one queue, and tracks the progress of its passive copy.
  *
  * <pre>
- * Survey ─► Compare ─► Put, for each range of ids;  then Pull ─► Put in each round;  any failure ─► from the start
+ * Survey ─► Compare ─► Put for each range of ids;  then Pull ─► Put in each round;  any failure ─► start over
  * </pre>
  *
- * Times are those at which a round began, by the passive side's clock. Pure; one thread. Bound: the ids of the removals that
- * wait.
+ * All timestamps are the start times of rounds, on the passive cluster's clock. Deterministic; not thread-safe. Bound:
+ * the ids of the deferred removals.
  */
 final class QueueReplicator {
     private static final int MAX_DEFERRED_REMOVALS = 8;
 
     /**
-     * Removals that wait until the other queues have caught up.
+     * Removals that are deferred until the other queues have caught up.
      *
-     * @param receivedAt the round that brought them
-     * @param coversUntil all removals until this time are among these or the earlier ones; 0 during a comparison
+     * @param receivedAt the round in which they were received
+     * @param coversUntil the time up to which this and the earlier entries contain all removals; 0 during a comparison
      */
     private record DeferredRemoval(IdRangeSet ids, long receivedAt, long coversUntil) {}
 
-    /** All that was committed at this time ends at this id. */
+    /** The last id that was committed at the given time. */
     private record SyncPoint(MessageId id, long millis) {}
 
     final String name;
 
-    /** The last round in which this queue took from the budget. */
+    /** The last round in which this queue used the shared byte budget. */
     long lastServedAt;
 
     private final LongSupplier sessionIds;
     private final ArrayDeque<DeferredRemoval> deferredRemovals = new ArrayDeque<>(0);
     private long session;
 
-    /** Null when all ranges are compared. */
+    /** The start of the next range to compare, or null once all ranges have been compared. */
     private @Nullable MessageId compareFrom = MessageId.ZERO;
 
     private QueueCopyResponse.@Nullable LiveIds surveyedRange;
 
-    /** Sent along with the next change, so that a queue whose consumers keep up costs no writes. */
+    /** Known ids, piggybacked on the next change so that a queue whose consumers keep up causes no writes. */
     private IdRangeSet pendingKnownIds = new IdRangeSet();
 
     private QueueCopyResponse.@Nullable Batch currentBatch;
@@ -61,7 +61,7 @@ final class QueueReplicator {
     private @Nullable String error;
     private long failingSince;
 
-    /** @param syncedUntil the copy is known to be complete until then; 0: not at all */
+    /** @param syncedUntil the time up to which the passive queue is known to be complete, or 0 if never */
     QueueReplicator(String name, long syncedUntil, MessageId syncedUpToId, LongSupplier sessionIds) {
         this.syncedUpToId = syncedUpToId;
         this.name = name;
@@ -79,7 +79,7 @@ final class QueueReplicator {
         return hasPartialMessage;
     }
 
-    /** Null unless a comparison needs the next range. */
+    /** Returns the request for the next range to compare, or null if none is needed. */
     @Nullable
     QueueCopyRequest nextSurveyRequest() {
         return compareFrom == null || surveyedRange != null ? null : new QueueCopyRequest.Survey(session, compareFrom);
@@ -93,7 +93,7 @@ final class QueueReplicator {
         }
     }
 
-    /** The call for the active leader; null if the survey has failed. */
+    /** Returns the next request for the active leader, or null if the survey has failed. */
     @Nullable
     QueueCopyRequest nextActiveRequest() {
         if (compareFrom == null) {
@@ -102,7 +102,7 @@ final class QueueReplicator {
         return surveyedRange == null ? null : new QueueCopyRequest.Compare(session, surveyedRange);
     }
 
-    /** @return the put; the caller must first set the unknown messages aside if they are needed */
+    /** Handles a comparison result and returns the put. The caller must first set aside unknown messages. */
     QueueCopyRequest.Put onCompared(QueueCopyResponse.Compared compared, long now) {
         QueueCopyResponse.LiveIds range = Objects.requireNonNull(surveyedRange);
         compareFrom = range.isLast() && compared.to().equals(range.to())
@@ -120,7 +120,7 @@ final class QueueReplicator {
         lastServedAt = newBatch.fragments().isEmpty() ? lastServedAt : now;
         hasPartialMessage = newBatch.fragments().stream().anyMatch(fragment -> !fragment.isLast());
         pendingKnownIds.addAll(newBatch.known());
-        // A message that left before it was sent may be in another queue, too.
+        // A message that was removed before it was sent may also have moved to another queue.
         deferRemovals(
                 newBatch.removed(),
                 !newBatch.removed().isEmpty()
@@ -151,12 +151,12 @@ final class QueueReplicator {
         }
     }
 
-    /** Whether a removal waits that was heard of at this time or later. */
+    /** Returns whether a deferred removal was received at or after the given time. */
     boolean hasRemovalsSince(long millis) {
         return deferredRemovals.stream().anyMatch(removal -> removal.receivedAt >= millis);
     }
 
-    /** The put with the removals that were heard of before this time; null if there are none. */
+    /** Returns a put with the removals received before the given time, or null if there are none. */
     QueueCopyRequest.@Nullable Put pollRemovalsBefore(long millis) {
         IdRangeSet ids = new IdRangeSet();
         while (!deferredRemovals.isEmpty() && deferredRemovals.element().receivedAt < millis) {
@@ -171,7 +171,7 @@ final class QueueReplicator {
         return createPut(List.of(), ids);
     }
 
-    /** The answer to the last put. @return how many messages it has added */
+    /** Handles the response to the last put. Returns the number of messages that it added. */
     long onPutResponse(QueueCopyResponse response, long now) {
         QueueCopyResponse.Batch storedBatch = currentBatch;
         currentBatch = null;
@@ -195,7 +195,7 @@ final class QueueReplicator {
             nextSyncPoint = new SyncPoint(storedBatch.committed(), now);
         }
         if (storedBatch.sentUpTo().compareTo(syncedUpToId) < 0) {
-            // This side has lost messages, or the active one has merged old ones back.
+            // The passive queue has lost messages, or the active queue has merged old ones back.
             markSynced(new SyncPoint(MessageId.ZERO, 0));
         }
         return storedBatch.fragments().stream().filter(MessageFragment::isLast).count();
@@ -206,7 +206,7 @@ final class QueueReplicator {
         syncedUpToId = syncPoint.id;
     }
 
-    /** The active leader has refused. The first range is kept, because a survey visits every message. */
+    /** Handles a refusal by the active leader. Keeps the first range, because a survey scans every message. */
     void onRefused(QueueCopyResponse response, long now) {
         if (response instanceof QueueCopyResponse.Refused && MessageId.ZERO.equals(compareFrom)) {
             recordError(response, "in the active cluster", now);
@@ -215,7 +215,7 @@ final class QueueReplicator {
         }
     }
 
-    /** Begins new sessions. */
+    /** Records the failure and starts over with a new session. */
     void fail(QueueCopyResponse response, String location, long now) {
         recordError(response, location, now);
         session = sessionIds.getAsLong();
@@ -237,7 +237,7 @@ final class QueueReplicator {
         }
     }
 
-    /** Whether it has failed in every round since this time. */
+    /** Returns whether every round since the given time has failed. */
     boolean isFailingSince(long millis) {
         return error != null && failingSince <= millis;
     }
@@ -246,7 +246,7 @@ final class QueueReplicator {
         return additionsSyncedUntil;
     }
 
-    /** Whether the copy is exact, and the active queue is at rest in this mode or a stricter one. */
+    /** Returns whether both queues are identical, and the active one is quiescent in this mode or a stricter one. */
     boolean isQuiescent(QueueMode mode) {
         return activeStatus != null
                 && activeStatus.unsent() == 0
@@ -254,7 +254,7 @@ final class QueueReplicator {
                 && activeStatus.quiescentMode().compareTo(mode) >= 0;
     }
 
-    /** Whether the next round has work that need not wait for new events. */
+    /** Returns whether there is work for the next round even without new events. */
     boolean isBehind() {
         return error == null && (activeStatus == null || nextSyncPoint != null);
     }

@@ -21,52 +21,55 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the queues of a vhost in rounds: see docs/internals/replication.md, "Passive clusters". The removal of a message or a
- * definition waits until every queue has what was published before it. Otherwise a failover could lose a message that has just
- * moved from one queue to another, such as a dead letter. Pure; one thread. Bound: one {@link QueueReplicator} for each queue, and
- * one round of messages.
+ * Replicates the queues of a vhost in rounds. See docs/internals/replication.md, "Passive clusters". The removal of a
+ * message or definition is deferred until every queue has received what was published before it. Otherwise a failover
+ * could lose a message that has just moved between queues, such as a dead letter. Deterministic; not thread-safe.
+ * Bound: one {@link QueueReplicator} per queue, and one round of messages.
  */
 public final class VhostReplicator {
-    /** Bounds the size of a request. */
+    /** Limits the size of a request. */
     private static final int MAX_COMPARISONS_PER_ROUND = 128;
 
-    /** A queue that fails for longer holds up only the removals that may be dead letters, so that the copy does not fill up. */
+    /**
+     * A queue that has been failing for longer only delays the removal of possible dead letters, so that the passive
+     * cluster does not fill up.
+     */
     private static final long MAX_FAILURE_DURATION_MILLIS = 30_000;
 
-    /** The two clusters. The calls block, and return one answer for each call, in their order. */
+    /** Access to the two clusters. The methods block, and return one response per request, in order. */
     public interface ClusterAccess {
-        /** Also brings the {@link DefinitionState} up to date, and adds the new ones here. */
+        /** Also refreshes the {@link DefinitionState}, and creates the new ones in the passive cluster. */
         List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
         List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
-        /** Stores messages of the copy for an operator. */
+        /** Sets messages of the passive queue aside for an operator. */
         void setAside(String queue, IdRangeSet ids) throws IOException;
     }
 
-    /** Those of the active vhost at its last answer, and how far the passive one has followed. */
+    /** The active vhost's definitions as of its last response, and the passive vhost's progress in applying them. */
     public interface DefinitionState {
         Set<String> queues();
 
-        /** Whether the copy of this queue cannot begin before a removal, such as that of a former queue of this name. */
+        /** Returns whether this queue must wait for a removal, such as that of an older queue with its name. */
         boolean isBlocked(String queue);
 
         boolean isDeadLettering(String queue);
 
-        /** The round that brought the next removals; {@link Long#MAX_VALUE} if none wait. */
+        /** Returns the round in which the next removals arrived, or {@link Long#MAX_VALUE} if none are pending. */
         long removalsReceivedAt(long roundStartMillis);
 
-        /** Whether a queue that waits for its deletion dead-letters. */
+        /** Returns whether any queue that is awaiting deletion dead-letters its messages. */
         boolean isDeletingDeadLetterSource();
 
-        /** Makes those removals. */
+        /** Applies the pending removals. */
         void applyRemovals() throws IOException;
 
-        /** All changes before this time are made; 0 if unknown. */
+        /** Returns the time up to which all changes have been applied, or 0 if unknown. */
         long syncedUntilMillis(long roundStartMillis);
     }
 
-    /** The copy of a queue that the active vhost has lacked since this round is no further than this until it is deleted. */
+    /** A queue that was deleted from the active vhost. It caps the vhost's progress until its copy is deleted. */
     private record DeletedQueue(long receivedAt, long syncedUntilMillis) {}
 
     private final ClusterAccess clusters;
@@ -75,10 +78,13 @@ public final class VhostReplicator {
     private final Map<String, QueueReplicator> queues = new TreeMap<>();
     private final Map<String, DeletedQueue> deletedQueues = new HashMap<>();
 
-    /** A queue that is new to this object has had no changes before this time that the copy lacks. */
+    /** The time up to which the definitions are replicated. A new queue has no changes before that time. */
     private long definitionsSyncedUntil;
 
-    /** The last round in which a removal has not waited, so that a message may be in neither of its queues; 0 once that is over. */
+    /**
+     * The last round in which a removal was applied early, so that a message may be in neither its old nor its new
+     * queue. Reset to 0 once the additions have caught up.
+     */
     private long lastEarlyRemovalAt;
 
     private long roundStartMillis;
@@ -86,8 +92,8 @@ public final class VhostReplicator {
 
     /**
      * @param syncedUntilMillis see {@link CopyProgress#syncedUntilMillis}
-     * @param previousProgress what the last object for this vhost has found
-     * @param sessionIds gives numbers that no other link uses
+     * @param previousProgress the progress reported by the previous instance for this vhost
+     * @param sessionIds supplies session ids that no other link uses
      */
     public VhostReplicator(
             ClusterAccess clusters,
@@ -106,9 +112,9 @@ public final class VhostReplicator {
     }
 
     /**
-     * Runs one round. After an exception this object must not be used again.
+     * Runs one round. This object must not be used again after an exception.
      *
-     * @param isAlarmActive whether an alarm stops the additions; then removals do not wait for them
+     * @param isAlarmActive whether an alarm is blocking additions, in which case removals do not wait for them
      */
     public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
         roundStartMillis = Math.max(roundStartMillis + 1, nowMillis);
@@ -193,7 +199,10 @@ public final class VhostReplicator {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Those that have waited longest come first. A large message is finished before others begin, to bound the memory. */
+    /**
+     * Selects the queues for this round, least recently served first. To bound memory, a partially transferred message
+     * is finished before any other is started.
+     */
     private List<QueueReplicator> selectDueQueues() {
         boolean hasPartialMessage = queues.values().stream().anyMatch(QueueReplicator::hasPartialMessage);
         List<QueueReplicator> dueQueues = new ArrayList<>();
@@ -223,7 +232,7 @@ public final class VhostReplicator {
         return null;
     }
 
-    /** An unknown message may be the only one left. */
+    /** Sets aside messages that the active queue lacks, as they may be the only copies. Returns false on error. */
     private boolean trySetAsideUnknown(QueueReplicator queue, QueueCopyResponse.Compared compared) {
         try {
             if (!compared.unknown().isEmpty()) {
@@ -272,7 +281,7 @@ public final class VhostReplicator {
                 .toList();
     }
 
-    /** {@link CopyProgress#syncedUntilMillis} of the whole vhost. */
+    /** Returns the {@link CopyProgress#syncedUntilMillis} of the whole vhost. */
     public long syncedUntilMillis() {
         return LongStream.concat(
                         queues.values().stream()
@@ -281,12 +290,12 @@ public final class VhostReplicator {
                 .reduce(lastEarlyRemovalAt == 0 ? definitionsSyncedUntil : 0, Math::min);
     }
 
-    /** When the last round began. */
+    /** Returns the start time of the last round. */
     public long lastRoundMillis() {
         return roundStartMillis;
     }
 
-    /** Whether the last round has left the definitions equal. */
+    /** Returns whether the definitions of both clusters were identical after the last round. */
     public boolean hasSyncedDefinitions() {
         return definitionsSyncedUntil == roundStartMillis;
     }
@@ -295,18 +304,18 @@ public final class VhostReplicator {
         return queues.values().stream().map(QueueReplicator::progress).toList();
     }
 
-    /** How many messages this object has copied. */
+    /** Returns the number of messages that this instance has replicated. */
     public long copiedCount() {
         return copiedCount;
     }
 
-    /** Whether the next round should begin at once. */
+    /** Returns whether the next round should start immediately. */
     public boolean isBehind() {
         return queues.values().stream()
                 .anyMatch(replicator -> replicator.isBehind() && !definitions.isBlocked(replicator.name));
     }
 
-    /** The queues whose copy is not exact, or that are not at rest in this mode or a stricter one. */
+    /** Returns the queues that differ between the clusters, or are not quiescent in this mode or a stricter one. */
     public List<String> nonQuiescentQueues(QueueMode mode) {
         return queues.values().stream()
                 .filter(replicator -> !replicator.isQuiescent(mode))
