@@ -36,7 +36,7 @@ class ArchitectureTest {
             "shovel",
             "federation",
             "migration",
-            "standby");
+            "crosscluster");
 
     @Test
     void aFeatureImportsNoOtherFeature() {

@@ -48,13 +48,13 @@ class ArchitectureTest {
                             "stomp",
                             "cluster.peer",
                             "control.http")),
-            entry("com.unboundid..", Set.of("auth.ldap")),
+            entry("com.unboundid..", Set.of("broker.auth.ldap")),
             entry("com.hazelcast..", Set.of("cluster.membership")),
             entry("org.apache.ratis..", Set.of("cluster.raft")),
-            entry("io.prometheus..", Set.of("prometheus")),
-            entry("com.nimbusds..", Set.of("auth.oauth")),
+            entry("io.prometheus..", Set.of("metrics.prometheus")),
+            entry("com.nimbusds..", Set.of("broker.auth.oauth")),
             entry("com.rabbitmq..", Set.of()),
-            entry("java.nio.channels..", Set.of("journal", "runtime", "standby")));
+            entry("java.nio.channels..", Set.of("journal", "runtime", "sharedstorage")));
 
     private final JavaClasses classes = MainClasses.read();
     private final Map<String, Set<String>> mayImport = readMap();
@@ -136,7 +136,7 @@ class ArchitectureTest {
     void onlyTheLifecycleAndControlRequestsSleep() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(ROOT + "runtime", ROOT + "lifecycle", ROOT + "control..")
+                .resideOutsideOfPackages(ROOT + "runtime", ROOT + "server.lifecycle", ROOT + "control..")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Pause.class)

@@ -35,7 +35,7 @@ public record ServerLimits(
     public ServerLimits {
         if (maxMessageBytes < 1 || maxMessageBytes > MESSAGE_BYTES_HARD_LIMIT) {
             throw new IllegalArgumentException(
-                    "messageBytesMax is " + maxMessageBytes + ", not within 1 to " + MESSAGE_BYTES_HARD_LIMIT);
+                    "maxMessageBytes is " + maxMessageBytes + ", not within 1 to " + MESSAGE_BYTES_HARD_LIMIT);
         }
     }
 }

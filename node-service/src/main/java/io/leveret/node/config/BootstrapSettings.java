@@ -132,6 +132,6 @@ public record BootstrapSettings(
 
     @Override
     public String toString() {
-        return "FirstStart[user=" + user + ", vhosts=" + vhosts + "]";
+        return "BootstrapSettings[user=" + user + ", vhosts=" + vhosts + "]";
     }
 }

@@ -25,11 +25,11 @@ class BrokenLineTest {
     private record Line(String loss, String file, String part, String replacement, long seed) {}
 
     private static final List<Line> LINES = List.of(
-            new Line("undo leaves ids known", CORE + "ReplicaState.java", "        known.remove(id);\n", "", 5),
+            new Line("undo leaves ids known", CORE + "ReplicaState.java", "        knownIds.remove(id);\n", "", 5),
             new Line(
                     "undo leaves the ids of settles known",
                     CORE + "ReplicaState.java",
-                    "            known.removeAll(entry.learned);\n",
+                    "            knownIds.removeAll(entry.newlyKnownIds);\n",
                     "",
                     28),
             new Line(
@@ -41,14 +41,15 @@ class BrokenLineTest {
             new Line(
                     "a checkpoint is without the tail",
                     CORE + "ReplicaCheckpoint.java",
-                    "out.putVar(state.tailEvents());\n            state.tail().forEach(each -> writeEvent(out, each));",
-                    "out.putVar(0);",
+                    "out.putVarint(state.tailSize());\n"
+                            + "            state.tail().forEach(event -> writeEvent(out, event));",
+                    "out.putVarint(0);",
                     14),
             new Line(
                     "a checkpoint knows live transient messages",
                     CORE + "ReplicaCheckpoint.java",
-                    "return known.minus(forgotten.build());",
-                    "return known;",
+                    "return knownIds.minus(transientIds.build());",
+                    "return knownIds;",
                     10),
             new Line(
                     "a replaced leader removes a mirror",
@@ -61,20 +62,20 @@ class BrokenLineTest {
             new Line(
                     "a comparison is not journalled",
                     CORE + "MirrorCore.java",
-                    "state.journal(new ReplicaRecord.Cut(from, to, drop, lasting), state.end(), output);",
+                    "state.writeToJournal(new ReplicaRecord.Cut(from, to, idsToDrop, durableKnownIds), state.end(), output);",
                     "",
                     2),
             new Line(
                     "a backfill is not journalled",
                     CORE + "MirrorCore.java",
-                    "state.journal(new ReplicaRecord.Backfilled(each), state.end(), output);",
+                    "state.writeToJournal(new ReplicaRecord.Backfilled(copy), state.end(), output);",
                     "",
                     1),
             new Line(
                     "a leader goes on in its old epoch",
                     CORE + "LeaderCore.java",
-                    "next.epoch() > epoch || next.leader() != self",
-                    "next.leader() != self",
+                    "newPlacement.epoch() > epoch || newPlacement.leader() != localNode",
+                    "newPlacement.leader() != localNode",
                     99),
             new Line(
                     "publishes of another epoch are taken",
@@ -85,100 +86,100 @@ class BrokenLineTest {
             new Line(
                     "settled transient messages are not named",
                     CORE + "JournalRecordFilter.java",
-                    "return settled.isEmpty() ? null : new ReplicaRecord.SettledTransients(settled);",
+                    "return publishes.isEmpty() ? null : new ReplicaRecord.SettledTransients(publishes);",
                     "return null;",
                     37),
             new Line(
                     "merged messages are not marked",
                     CORE + "ReplicaState.java",
-                    "live.add(copy.entry(true))",
-                    "live.add(copy.entry(false))",
+                    "live.add(copy.toEntry(true))",
+                    "live.add(copy.toEntry(false))",
                     7),
             new Line(
                     "sessions outlive the boot of their mirror",
                     CORE + "InSyncSet.java",
-                    "        sessions.values().removeIf(each -> !isRecorded(each));\n",
+                    "        sessions.values().removeIf(session -> !matchesPlacement(session));\n",
                     "",
                     153),
             new Line(
                     "the outcome of a join is never known",
                     CORE + "InSyncSet.java",
-                    "        pendingJoins.values().removeIf(join -> join.version() < next.version());\n",
+                    "        pendingJoins.values().removeIf(join -> join.version() < newPlacement.version());\n",
                     "",
                     1),
             new Line(
                     "an adopted member counts as complete",
                     CORE + "Reconciliation.java",
-                    "point.compareTo(state.end()) < 0 ? point : state.end()",
+                    "commonEvent.compareTo(state.end()) < 0 ? commonEvent : state.end()",
                     "state.end()",
                     7),
             new Line(
                     "a consumer gets no more after its prefetch",
-                    "broker/queue/QueueLeader.java",
+                    "broker/queue/core/QueueLeader.java",
                     "                consumers.scheduler().activate(subscription);\n",
                     "",
                     8),
             new Line(
                     "an ack is swallowed",
-                    "broker/queue/QueueLeader.java",
+                    "broker/queue/core/QueueLeader.java",
                     "                counters.acked++;\n",
                     "                if (counters.acked++ % 5 == 4) {\n                    return;\n                }\n",
                     5),
             new Line(
                     "a merged message stays unknown",
                     CORE + "ReplicaState.java",
-                    "        learn(entry, IdRangeSet.of(copy.id()));\n",
+                    "        markKnown(entry, IdRangeSet.of(copy.id()));\n",
                     "",
                     41),
             new Line(
                     "a truncation undoes one event too many",
                     CORE + "ReplicaState.java",
-                    "last.event.id().compareTo(point) > 0",
-                    "last.event.id().compareTo(point) >= 0",
+                    "last.event.id().compareTo(lastRetained) > 0",
+                    "last.event.id().compareTo(lastRetained) >= 0",
                     45),
             new Line(
                     "a cut replica remembers closed channels",
                     CORE + "ReplicaState.java",
-                    "        tail.forEach(each -> each.forgetIn(copy));\n",
+                    "        tail.forEach(event -> event.trimDedupeTables(copy));\n",
                     "",
                     6),
             new Line(
                     "a cut is not journalled",
                     CORE + "MirrorCore.java",
-                    "        state.journal(record, endBefore, output);\n",
+                    "        state.writeToJournal(record, previousEnd, output);\n",
                     "",
                     14),
             new Line(
                     "a comparison goes on where the last one ended",
                     CORE + "MirrorCore.java",
-                    "        committed = NOTHING;\n        compareFrom = MessageId.ZERO;\n",
-                    "        committed = NOTHING;\n",
+                    "        committed = ZERO_ID;\n        compareFrom = MessageId.ZERO;\n",
+                    "        committed = ZERO_ID;\n",
                     100),
             new Line(
                     "the last message of a merge stays behind",
                     CORE + "MirrorCore.java",
-                    "held.id().compareTo(last) > 0",
-                    "held.id().compareTo(last) >= 0",
+                    "entry.id().compareTo(last) > 0",
+                    "entry.id().compareTo(last) >= 0",
                     7),
             new Line(
                     "a merged replica keeps what its leader has dropped",
                     CORE + "MirrorCore.java",
-                    "cut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));",
+                    "applyCut(new MessageId(0, 1), MessageId.ZERO, drop.ids(), drop.ids().minus(state.transientDuplicates()));",
                     "",
                     7),
             new Line(
                     "a mirror never takes events for committed",
                     CORE + "MirrorCore.java",
-                    "        advance(message.committed());\n",
+                    "        advanceCommit(message.committed());\n",
                     "",
                     1),
             new Line(
                     "a removed dedupe table is still used",
-                    CORE + "Dedupe.java",
-                    "        if (before < 0 && channel.count() == 0) {\n"
-                            + "            channels.remove(channel.key);\n"
-                            + "            latest = null;\n",
-                    "        if (before < 0 && channel.count() == 0) {\n            channels.remove(channel.key);\n",
+                    CORE + "DedupeTables.java",
+                    "        if (previousHighest < 0 && channel.count() == 0) {\n"
+                            + "            channels.remove(channel.key);\n" + "            cachedChannel = null;\n",
+                    "        if (previousHighest < 0 && channel.count() == 0) {\n"
+                            + "            channels.remove(channel.key);\n",
                     5),
             new Line(
                     "a copy for another replica has no priority",
@@ -188,22 +189,22 @@ class BrokenLineTest {
                     29),
             new Line(
                     "a requeued message is passed over",
-                    "broker/queue/ReadySet.java",
-                    "            cursor(priority).moveBackTo(epoch, index);\n",
+                    "broker/queue/core/ReadySet.java",
+                    "            cursor(priority).rewindTo(epoch, index);\n",
                     "",
                     3),
             new Line(
                     "messages expire too early",
-                    "broker/queue/MessageRemover.java",
-                    "                && ready.deadline() <= clock.currentTimeMillis()\n"
+                    "broker/queue/core/MessageRemover.java",
+                    "                && readySet.deadline() <= clock.currentTimeMillis()\n"
                             + "                && !(isBeforeDelivery",
                     "                && !(isBeforeDelivery",
                     18),
             new Line(
                     "one message too many is dropped",
-                    "broker/queue/MessageRemover.java",
-                    "!settings.allows(ready.count(), ready.bytes())",
-                    "!settings.allows(ready.count() + 1, ready.bytes())",
+                    "broker/queue/core/MessageRemover.java",
+                    "!settings.allows(readySet.count(), readySet.bytes())\n",
+                    "!settings.allows(readySet.count() + 1, readySet.bytes())\n",
                     5));
 
     /** Lines between a replica and its files. The simulation with a real journal must notice. */
@@ -211,10 +212,7 @@ class BrokenLineTest {
             new Line(
                     "the log is not fsynced",
                     "journal/WriteAheadLog.java",
-                    "        if (file != null) {\n"
-                            + "            force(file.file);\n"
-                            + "        }\n"
-                            + "        group = List.of();",
+                    "        if (file != null) {\n            force(file.file);\n        }\n        group = List.of();",
                     "        group = List.of();",
                     1),
             new Line(
@@ -227,17 +225,17 @@ class BrokenLineTest {
             new Line(
                     "the publish of a settled message that had left memory is forgotten",
                     CORE + "JournalRecordFilter.java",
-                    "        if (!paged.isEmpty()) {",
-                    "        if (paged.size() > 1_000_000) {",
+                    "        if (!pagedOutIds.isEmpty()) {",
+                    "        if (pagedOutIds.size() > 1_000_000) {",
                     206));
 
     /** Lines of the replication between two clusters. */
     private static final List<Line> SITE_LINES = List.of(
             new Line(
                     "a passive queue accepts publishes",
-                    CORE + "LeaderDriver.java",
+                    "cluster/replication/LeaderDriver.java",
                     "core.refuse(message);",
-                    "core.received(message);",
+                    "core.onMessage(message);",
                     1),
             new Line(
                     "a message that was settled here is not copied again",
@@ -247,59 +245,59 @@ class BrokenLineTest {
                     3),
             new Line(
                     "a merge at the passive side goes unnoticed",
-                    CORE + "QueueCopySink.java",
-                    "isBroken |= !isApplying &&",
-                    "isBroken |= false &&",
+                    CORE + "copy/QueueCopySink.java",
+                    "isInvalid |= !isApplying &&",
+                    "isInvalid |= false &&",
                     283),
             new Line(
                     "a merged message is not sent",
-                    CORE + "QueueCopySource.java",
-                    "            missing.add(merged.copy().id());\n",
+                    CORE + "copy/QueueCopySource.java",
+                    "            missingIds.add(merged.copy().id());\n",
                     "",
                     177),
             new Line(
                     "removals count as done while they wait",
-                    CORE + "QueueReplicator.java",
-                    "Math.min(addedUntil, removedUntil)",
-                    "addedUntil",
+                    CORE + "copy/QueueReplicator.java",
+                    "Math.min(additionsSyncedUntil, removalsSyncedUntil)",
+                    "additionsSyncedUntil",
                     5));
 
     private static final List<Line> PAIR_LINES = List.of(
             new Line(
                     "a lost queue counts as deleted",
-                    "passive/QueueTombstones.java",
-                    " && isOnPurpose && before.leader() != null",
+                    "crosscluster/QueueTombstones.java",
+                    " && isIntentional && before.leader() != null",
                     "",
                     2),
             new Line(
                     "a deletion covers what was lost before it",
-                    "passive/Evidence.java",
-                    "!inDoubt.contains(end.queue())",
+                    "crosscluster/QueueDeletionTracker.java",
+                    "!queuesInDoubt.contains(tombstone.queue())",
                     "true",
                     13),
             new Line(
                     "a purge covers what was lost before it",
                     CORE + "LeaderLog.java",
-                    "isCopied.getAsBoolean()",
+                    "isReplicated.getAsBoolean()",
                     "false",
                     9),
             new Line(
                     "only the revision tells of a roll-back",
-                    "passive/Site.java",
-                    "!marks().includes(passive.history())",
+                    "crosscluster/VhostSiteInfo.java",
+                    "!lineageOrNone().includes(passiveState.history())",
                     "false",
                     6),
             new Line(
                     "a queue is deleted before earlier messages arrive",
-                    CORE + "VhostReplicator.java",
-                    "isDue || (isShortOfRoom &&",
+                    CORE + "copy/VhostReplicator.java",
+                    "isDue || (isAlarmActive &&",
                     "isDue || (true &&",
                     17),
             new Line(
                     "the lag leaves definitions out",
-                    CORE + "VhostReplicator.java",
-                    "definitions.untilMillis(now)",
-                    "now",
+                    CORE + "copy/VhostReplicator.java",
+                    "definitions.syncedUntilMillis(roundStartMillis)",
+                    "roundStartMillis",
                     1));
 
     @TempDir

@@ -52,7 +52,7 @@ class LeakIT {
      * and a slower run has more samples. The answers to the last 50,000 permission checks stay.
      */
     private static final String REMEMBERED =
-            "io.leveret.(model.QueueName|node.metrics.(Readings.+|Series)|node.broker.auth.Permissions.Asked)";
+            "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey)";
 
     private static final int MAX_HANDLES_GROWTH = 8;
 

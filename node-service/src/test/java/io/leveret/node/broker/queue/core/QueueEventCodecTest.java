@@ -56,7 +56,7 @@ class QueueEventCodecTest {
         assertThat(a)
                 .usingRecursiveComparison()
                 .withEqualsForType(Arrays::equals, byte[].class)
-                .ignoringFields("message.origin")
+                .ignoringFields("message.publishId")
                 .isEqualTo(e);
         assertThat(a.message().origin()).isEqualTo(e.origin());
         assertThat(a.message().isPersistent()).isEqualTo(e.message().isPersistent());
