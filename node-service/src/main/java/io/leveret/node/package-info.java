@@ -1,4 +1,4 @@
-/** The root package of a broker node, which creates and wires its components. */
+/** The entry points of a broker node. */
 @NullMarked
 package io.leveret.node;
 

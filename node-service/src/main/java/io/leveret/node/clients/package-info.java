@@ -1,4 +1,4 @@
-/** Protocol-independent client handling: listeners, logins, limits, flow control, confirms and consumers. */
+/** Protocol-independent connection handling: listeners, logins, limits, flow control and statistics. */
 @NullMarked
 package io.leveret.node.clients;
 

@@ -1,4 +1,4 @@
-/** The state of a queue, the events that change it, and the leader that serves its publishers and consumers. */
+/** The interfaces and value types through which publishers and consumers use a queue. */
 @NullMarked
 package io.leveret.node.broker.queue;
 

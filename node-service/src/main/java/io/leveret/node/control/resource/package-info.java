@@ -1,4 +1,4 @@
-/** The routes of the control API, with one class per resource type. */
+/** Code shared by the routes of the control API, which are in the subpackages. */
 @NullMarked
 package io.leveret.node.control.resource;
 

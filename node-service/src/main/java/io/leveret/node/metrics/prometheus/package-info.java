@@ -1,6 +1,6 @@
 /**
  * The Prometheus exporter: see docs/operating/monitoring.md. For each request, {@code BrokerMetrics} collects a
- * {@code Scrape}, and one class per topic writes its metrics to an {@code MetricsWriter}.
+ * {@code Scrape}, and one class per topic writes its metrics to a {@code MetricsWriter}.
  */
 @NullMarked
 package io.leveret.node.metrics.prometheus;

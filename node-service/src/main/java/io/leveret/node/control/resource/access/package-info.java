@@ -1,0 +1,5 @@
+/** The routes for authentication, users and permissions. */
+@NullMarked
+package io.leveret.node.control.resource.access;
+
+import org.jspecify.annotations.NullMarked;
