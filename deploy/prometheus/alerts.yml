@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no majority and refuses clients"
           description: >-
-            Start the other nodes or repair the network; the node then goes on by itself. If they are lost for good, see
+            Start the other nodes or repair the network; the node then resumes by itself. If they are permanently lost, see
             docs/operating/partitions.md.
 
       - alert: LeveretQueuesLeaderless
@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: "A queue on {{ $labels.instance }} confirms nothing"
           description: >-
-            A mirror does not answer, and the cluster cannot remove it from the in-sync set. Check that most nodes run,
+            A mirror does not respond, and the cluster cannot remove it from the in-sync set. Check that most nodes run,
             reach each other, and can write to their disks.
 
       - alert: LeveretLossyPromotion
@@ -105,7 +105,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} took over queues without having all their messages"
           description: >-
-            Start the former leader with its data folder, and the messages come back. Set ha-promote-on-failure to
+            Start the former leader with its data directory, and the messages come back. Set ha-promote-on-failure to
             when-synced if queues should rather wait.
 
       - alert: LeveretQueuesIncomplete
@@ -162,7 +162,7 @@ groups:
         annotations:
           summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} still lacks the backlog"
           description: >-
-            It is no usable copy yet. "leveretctl standby status --queues" shows how many messages are waiting.
+            It is not a usable copy yet. "leveretctl standby status --queues" shows how many messages are waiting.
 
       - alert: LeveretCopySetAside
         expr: leveret_standby_messages_set_aside > 0
@@ -217,7 +217,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is short of disk space, and all publishers are blocked"
           description: >-
-            Enlarge the volume, or consume or purge long queues. Delete no file in the data folder.
+            Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.
 
       - alert: LeveretDiskFilling
         expr: predict_linear(rabbitmq_disk_space_available_bytes[1h], 4 * 3600) < rabbitmq_disk_space_available_limit_bytes
@@ -234,7 +234,7 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is not responding"
           description: >-
-            Check the storage and the log of the kernel. The node goes on by itself when the disk answers.
+            Check the storage and the log of the kernel. The node resumes by itself when the disk responds.
 
       - alert: LeveretSocketsRunningOut
         expr: rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > 0.8

@@ -86,7 +86,7 @@ public record ChangeRow(Change change, TimelineEntry entry) {
             case REFUSED -> new Pill("warn", "refused", reason());
             case UNAVAILABLE -> new Pill("bad", "not sent", reason());
             case UNKNOWN -> new Pill("bad", "outcome unknown", reason());
-            case STARTED -> new Pill("bad", "outcome unknown", "the admin stopped before the answer came");
+            case STARTED -> new Pill("bad", "outcome unknown", "the admin stopped before the response");
         };
     }
 

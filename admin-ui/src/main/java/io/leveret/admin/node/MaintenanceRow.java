@@ -35,7 +35,7 @@ public record MaintenanceRow(NodeView node, @Nullable MaintenanceView left) {
             return "It cannot reach a majority of the nodes.";
         }
         if (left == null) {
-            return "It does not answer.";
+            return "It is unresponsive.";
         }
         return node.role() == NodeRole.WITNESS ? "A witness has no clients and no queues." : "";
     }

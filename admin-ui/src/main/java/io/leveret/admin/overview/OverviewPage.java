@@ -99,7 +99,7 @@ class OverviewPage {
                 new Total(
                         "Ready",
                         Formats.number(overview.queueTotals().ready()),
-                        isPartial ? "in queues that answer" : isIncomplete ? "on running nodes" : ""),
+                        isPartial ? "in responding queues" : isIncomplete ? "on running nodes" : ""),
                 new Total("Unacked", Formats.number(overview.queueTotals().unacked()), ""),
                 new Total("Published", rate(stats, MessageStats.Counter.PUBLISH), "per second"),
                 new Total("Delivered", rate(stats, MessageStats.Counter.DELIVER_GET), "per second"),

@@ -99,7 +99,7 @@ final class PolicyDeleter {
         if (effects == null) {
             return Confirmation.of(
                     title,
-                    firstConsequence + " The node cannot tell which mirrors would be dropped.",
+                    firstConsequence + " The node cannot list which mirrors would be dropped.",
                     button,
                     cancelPath);
         }

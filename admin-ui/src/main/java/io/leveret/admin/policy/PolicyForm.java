@@ -208,7 +208,7 @@ public record PolicyForm(
                 try {
                     definition.put(row.key(), row.parseValue());
                 } catch (DefinitionRow.ValueTypeMismatchException e) {
-                    throw new IllegalStateException("a form with faults has no body", e);
+                    throw new IllegalStateException("a form with errors has no body", e);
                 }
             }
         }

@@ -70,7 +70,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         Integer unsynchronised = preview.unsynchronised();
         if (unsynchronised == null && preview.mirrorsAdded() > 0) {
             shortfalls.add(
-                    "The node runs an earlier release, and cannot tell whether the new mirrors get synchronised. They do if ha-sync-mode is automatic.");
+                    "The node runs an earlier release, and cannot report if the new mirrors get synchronised. They do if ha-sync-mode is automatic.");
         } else if (unsynchronised != null && unsynchronised > 0) {
             shortfalls.add(
                     "The mirrors of " + Formats.count(unsynchronised, "queue")

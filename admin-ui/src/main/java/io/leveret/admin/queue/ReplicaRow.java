@@ -48,7 +48,7 @@ public record ReplicaRow(ReplicaBadge mark, boolean isNeeded) {
         return switch (mark.replica().state()) {
             case ReplicaView.State.NOT_SYNCHRONISED ->
                 "lacks the older messages; if ha-sync-mode is manual, synchronise it";
-            case ReplicaView.State.LAGGING -> "gets new messages but answers slowly; catches up automatically";
+            case ReplicaView.State.LAGGING -> "gets new messages but responds slowly; catches up automatically";
             case ReplicaView.State.DOWN ->
                 mark.replica().role().equals(ReplicaView.LEADER)
                         ? ""

@@ -128,7 +128,7 @@ public final class Advice {
                 case ReplicaView.State.PAUSED:
                     return "Synchronising " + node + " is paused" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.LAGGING:
-                    return node + " answers slowly" + (reason == null ? "." : ": " + reason + ".");
+                    return node + " responds slowly" + (reason == null ? "." : ": " + reason + ".");
                 case ReplicaView.State.NOT_SYNCHRONISED:
                     return safety.reason() == SafetyReason.SYNCING
                             ? "Wait for a mirror to be in sync."

@@ -42,7 +42,7 @@ record IdentityProvider(
         try {
             document = JsonMapper.shared().readTree(get(http, url));
         } catch (JacksonException e) {
-            throw new ProviderException(url + " is no discovery document. Check management.oauth_provider_url.");
+            throw new ProviderException(url + " is not a discovery document. Check management.oauth_provider_url.");
         }
         Set<String> scopes = new LinkedHashSet<>(List.of(OidcScopes.OPENID));
         scopes.addAll(settings.scopes());
@@ -134,7 +134,7 @@ record IdentityProvider(
         try {
             return JWKSet.parse(get(http, keysUrl));
         } catch (ParseException e) {
-            throw new ProviderException(keysUrl + " is no JWKS: " + e.getMessage());
+            throw new ProviderException(keysUrl + " is not a JWKS: " + e.getMessage());
         }
     }
 }

@@ -17,7 +17,7 @@ class LimitPagesTest extends WithoutBrowserTest {
     void limitsShowTheirUseAndCanBeChanged() throws Exception {
         logIn("guest", "pw");
         String page = get("/limits").body();
-        assertThat(page).contains("3 of 3", "reached").contains("1 of 1").contains("2 of 50", "room for 48");
+        assertThat(page).contains("3 of 3", "reached").contains("1 of 1").contains("2 of 50", "48 left");
         String token = token(page);
         NODE.on("PUT /vhost-limits/%2F/max-queues", request -> FakeNode.empty(204));
         NODE.on("DELETE /user-limits/guest/max-channels", request -> FakeNode.empty(204));

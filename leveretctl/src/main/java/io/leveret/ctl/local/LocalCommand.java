@@ -20,14 +20,14 @@ public final class LocalCommand {
             usage: bin/leveret up [--nodes N] [--data DIR]   start N nodes (default 3) and the admin, wait until ready
                    bin/leveret up --nodes 2 --witness        the same, with one more node that only votes
                    bin/leveret add [--witness]               start one more node, which joins the cluster
-                   bin/leveret remove NODE [--force]         take a node out for good; --force: delete the messages that only it has
+                   bin/leveret remove NODE [--force]         remove a node permanently; --force: delete the messages that only it has
                    bin/leveret down                          stop all nodes and the admin
                    bin/leveret kill NODE                     kill a node (kill -9)
                    bin/leveret stop NODE | start NODE        stop a node gracefully, start it again
                    bin/leveret status                        show which processes run
                    bin/leveret version
             NODE is rabbit1, rabbit2, … or admin. 'start' and 'add' use the settings of the last 'up'.
-            The data directory is --data DIR, or $LEVERET_DATA, or .leveret beside bin. In a checkout, 'up' builds first.
+            The data directory is --data DIR, or $LEVERET_DATA, or .leveret next to bin. In a checkout, 'up' builds first.
             """;
 
     private final List<String> positionals = new ArrayList<>();

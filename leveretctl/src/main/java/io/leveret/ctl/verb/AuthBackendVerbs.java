@@ -32,7 +32,7 @@ final class AuthBackendVerbs {
                 Verb.of(
                                 "explain_login",
                                 Group.USERS,
-                                "Shows how the authentication backends decide on a login, and the rights that result."
+                                "Shows how the authentication backends decide on a login, and the resulting permissions."
                                         + " Reads the password or token from standard input. A token needs no user name",
                                 AuthBackendVerbs::explain)
                         .withArguments("[<username>]", 0, 1)

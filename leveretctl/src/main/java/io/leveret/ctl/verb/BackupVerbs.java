@@ -38,7 +38,7 @@ final class BackupVerbs {
                                 Group.BACKUP,
                                 "Backs up the definitions and messages of the running cluster to a new directory",
                                 invocation -> run(invocation, BackupVerbs::backup))
-                        .withArguments("<folder>")
+                        .withArguments("<directory>")
                         .withOptions(
                                 Option.withValue(
                                         "--vhost-pattern",
@@ -54,7 +54,7 @@ final class BackupVerbs {
                                 Group.BACKUP,
                                 "Restores a backup into a new cluster",
                                 invocation -> run(invocation, BackupVerbs::restore))
-                        .withArguments("<folder>")
+                        .withArguments("<directory>")
                         .withOptions(Option.flag(
                                 "--verify-only", "Verifies the checksums of the backup, and restores nothing")));
     }

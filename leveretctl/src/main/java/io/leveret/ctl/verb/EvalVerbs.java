@@ -66,7 +66,7 @@ final class EvalVerbs {
                 Verb.of(
                                 "eval",
                                 Group.OPERATIONS,
-                                "Answers the Erlang expressions that Puppet, Chef and cluster scripts use",
+                                "Handles the Erlang expressions that Puppet, Chef and cluster scripts use",
                                 invocation -> eval(
                                         invocation,
                                         invocation.arguments().isEmpty()

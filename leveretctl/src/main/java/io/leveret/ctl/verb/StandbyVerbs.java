@@ -316,7 +316,7 @@ final class StandbyVerbs {
                 .client()
                 .request("POST", PercentEncoding.path("standby", invocation.vhost(), "forget"), Map.of()));
         invocation.printInfo("Virtual host '" + invocation.vhost()
-                + "' has forgotten the URIs of the other cluster, and no longer connects to it.");
+                + "' has deleted the URIs of the other cluster, and no longer connects to it.");
     }
 
     private static String promotionMessage(String vhost, long lagSeconds) {

@@ -232,7 +232,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
         if (response.responses().size() != requests.size()) {
-            throw new LinkException("malformed response from the other cluster: it has not answered each call");
+            throw new LinkException("malformed response from the other cluster: some calls have no result");
         }
         deletionTracker.recordTombstones(
                 response.changes().tombstones(), remoteSite.metadataIndex(), definitions.localQueues());

@@ -96,7 +96,7 @@ final class VhostRoleChanger {
                 ? Set.of()
                 : VhostDefinitions.of(snapshot, local.name()).queues();
         Optional<String> nonEmptyReason = local.firstWithMessages(queues)
-                .map(each -> "queue '" + each + "' here has messages, or does not answer");
+                .map(each -> "queue '" + each + "' here has messages, or does not respond");
         Optional<String> reason = nonEmptyReason.or(() -> queues.stream()
                 .filter(each -> !remoteQueues.contains(each))
                 .findFirst()

@@ -409,7 +409,7 @@ final class ReclaimJob {
 
         private void submitResponse(OwnerResponse response) {
             if (!hasResponded.compareAndSet(false, true)) {
-                throw new IllegalStateException("stream " + stream + " was already answered");
+                throw new IllegalStateException("stream " + stream + " already responded");
             }
             responses.add(response);
             context.wakeUp();

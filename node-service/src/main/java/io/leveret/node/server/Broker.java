@@ -352,7 +352,7 @@ final class Broker implements MemberCommands.OpenBroker {
         connectToCluster();
         LOG.warn(
                 "{} is in safe mode: it runs no queues, policies, shovels or links, and accepts no clients."
-                        + " Remove the faulty definition, then restart it without LEVERET_SAFE_MODE",
+                        + " Remove the bad definition, then restart it without LEVERET_SAFE_MODE",
                 config.nodeName());
     }
 

@@ -260,7 +260,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
      * startup time.
      */
     private void warmUp() {
-        LOG.info("warming up the standby with a start on an empty folder");
+        LOG.info("warming up the standby by starting on an empty directory");
         try {
             Path tempDirectory = Files.createTempDirectory("leveret-rehearsal");
             try {

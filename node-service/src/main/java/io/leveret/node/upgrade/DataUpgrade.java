@@ -138,14 +138,14 @@ public final class DataUpgrade {
             if (Files.isSymbolicLink(path)
                     || (FileTree.exists(path) && !Files.getFileStore(path).equals(disk))) {
                 throw new IOException(path + " is a link or a mount point, so it cannot be converted. Put its files"
-                        + " into a plain folder of that name for this one start");
+                        + " into a plain directory of that name for this one start");
             }
             requiredBytes += treeSize(path);
         }
         if (disk.getUsableSpace() < requiredBytes) {
             throw new IOException("converting the data of release 0.1.0 in " + dataDirectory + " takes "
                     + ((requiredBytes >> MIB_SHIFT) + 1)
-                    + " MiB beside the original, and " + (disk.getUsableSpace() >> MIB_SHIFT)
+                    + " MiB of extra space, and " + (disk.getUsableSpace() >> MIB_SHIFT)
                     + " MiB are free. Free disk space, or move the directory to a larger disk. Nothing was changed");
         }
     }

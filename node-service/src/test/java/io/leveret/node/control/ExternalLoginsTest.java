@@ -153,7 +153,7 @@ class ExternalLoginsTest {
         ask("POST", "/exchanges/%2F/secret/publish", "{'properties':{},'payload':'','routing_key':''}", "");
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(node.get("/shovels").body())
-                        .contains("exchange 'secret'", "among the rights that '" + backend + "' gave"));
+                        .contains("exchange 'secret'", "exceeds the permissions that '" + backend + "' gave"));
         ask("DELETE", path, "", "");
         ask("DELETE", "/queues/%2F/from", "", "");
     }

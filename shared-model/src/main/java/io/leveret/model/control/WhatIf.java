@@ -47,12 +47,12 @@ public record WhatIf(
     /** The effect on a queue, ordered from worst to best. */
     public enum Effect {
         DELETED("be deleted, because no replica is left of a transient queue"),
-        INCOMPLETE("go on without the messages that only an absent node has"),
+        INCOMPLETE("continue without the messages that only an absent node has"),
         STOPS("stop until a node returns"),
         NACKS("nack publishes until another replica is in sync"),
         FAILS_OVER("fail over with all messages"),
         ENDS("end with the client, being exclusive or for replies"),
-        NONE("go on as before");
+        NONE("continue as before");
 
         private final String description;
 

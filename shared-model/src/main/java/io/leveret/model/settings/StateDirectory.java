@@ -66,7 +66,7 @@ final class StateDirectory {
         if (hasData(defaultDirectory)) {
             report.warnings()
                     .add(directory + " has the data of release 0.1.0, which is not used, because " + defaultDirectory
-                            + " has later data. Move that folder away on all nodes to open the earlier data");
+                            + " has later data. Move that directory away on all nodes to open the earlier data");
             return;
         }
         variables.put(DATA_VARIABLE, directory);

@@ -12,8 +12,8 @@ public final class FormMessage {
     static final List<Property> PROPERTIES = List.of(
             new Property("content_type", "Content type", "Such as application/json"),
             new Property("content_encoding", "Content encoding", "Such as gzip"),
-            new Property("reply_to", "Reply to", "The queue for the answer"),
-            new Property("correlation_id", "Correlation id", "Comes back with the answer"),
+            new Property("reply_to", "Reply to", "The queue for the reply"),
+            new Property("correlation_id", "Correlation id", "Comes back with the reply"),
             new Property("priority", "Priority", "0 to 255, for queues with priorities"),
             new Property("expiration", "Expiration", "Milliseconds that it may wait"),
             new Property("message_id", "Message id", ""),

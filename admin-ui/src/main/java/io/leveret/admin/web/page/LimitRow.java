@@ -39,6 +39,6 @@ public record LimitRow(String kind, String owner, String limit, int value, long 
         }
         return used >= value * WARNING_THRESHOLD
                 ? Pill.of("warn", "near")
-                : Pill.of("ok", "room for " + Formats.number(value - used));
+                : Pill.of("ok", Formats.number(value - used) + " left");
     }
 }

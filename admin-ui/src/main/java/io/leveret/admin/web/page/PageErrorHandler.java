@@ -54,7 +54,7 @@ class PageErrorHandler {
     ModelAndView handleBackendUnavailable(AuthBackendUnavailableException e) {
         return errorPage(
                 503,
-                "Your rights cannot be checked now",
+                "Cannot check your permissions now",
                 "Nothing was changed, and you stay logged in. Reason: " + e.getMessage());
     }
 
@@ -72,7 +72,7 @@ class PageErrorHandler {
                 504,
                 "It is not known whether the change was made",
                 e.getMessage()
-                        + ". Look at the object before you try again. The history lists this change with an unknown outcome.");
+                        + ". Check the object before you try again. The history lists this change with an unknown outcome.");
     }
 
     @ExceptionHandler

@@ -10,7 +10,7 @@ public final class AuthorizationPendingException extends RuntimeException {
     private final transient CompletionStage<Void> completion;
 
     AuthorizationPendingException(CompletionStage<Void> completion) {
-        super("an authentication backend has not answered yet", null, false, false);
+        super("an authentication backend has not responded yet", null, false, false);
         this.completion = completion;
     }
 

@@ -43,6 +43,6 @@ public final class StoredGrantAuthorizer implements Authorizer {
 
     @Override
     public String refusalHint(AccessCheck deniedCheck) {
-        return "this is not among the rights that '" + backend + "' gave when the parameter was saved";
+        return "this exceeds the permissions that '" + backend + "' gave when the parameter was saved";
     }
 }

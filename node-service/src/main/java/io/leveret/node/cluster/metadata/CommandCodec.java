@@ -141,7 +141,7 @@ public final class CommandCodec {
         return decode(bytes, in -> {
             int tag = in.getByte();
             if (tag > 29 || (tag > 9 && tag < 20)) {
-                throw CodecException.unknown("beside files of format 1, a command with tag", tag);
+                throw CodecException.unknown("with files of format 1, a command with tag", tag);
             }
             return tag == 1 ? new Define(ChangeCodec.readV1(in)) : read(in, tag);
         });

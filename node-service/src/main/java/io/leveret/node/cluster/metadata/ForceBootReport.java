@@ -20,8 +20,8 @@ public record ForceBootReport(List<Line> lines) {
 
     /** The outcome for one queue. Ordinals are persisted in the file. */
     public enum QueueOutcome {
-        CONTINUED("goes on with all that the metadata knows as confirmed"),
-        INCOMPLETE("goes on, and may lack messages that only another node has"),
+        CONTINUED("resumes with all that the metadata knows as confirmed"),
+        INCOMPLETE("resumes, and may lack messages that only another node has"),
         UNAVAILABLE("waits for a node that has it"),
         DELETED("is deleted: it was not durable, or only a forgotten node had it"),
         MERGING("waits to be merged"),

@@ -88,7 +88,7 @@ public final class SnapshotCodec {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         int version = readVersion(in);
         if (version != V1_VERSION) {
-            throw CodecException.unknown("beside files of format 1, a snapshot of version", version);
+            throw CodecException.unknown("with files of format 1, a snapshot of version", version);
         }
         return readImage(in, version);
     }

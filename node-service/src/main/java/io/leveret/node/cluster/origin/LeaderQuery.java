@@ -50,7 +50,7 @@ sealed interface LeaderQuery<T> {
             case 2 -> new Purge();
             case 3 -> new Statistics();
             case 4 -> new Demand(null);
-            default -> throw new IllegalArgumentException("question " + typeCode);
+            default -> throw new IllegalArgumentException("query " + typeCode);
         };
     }
 

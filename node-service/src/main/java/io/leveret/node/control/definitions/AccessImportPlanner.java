@@ -109,7 +109,7 @@ final class AccessImportPlanner {
                 .replaceAll("[^a-z]", "");
         if (!normalizedTag.equals(tag)
                 && normalizedTag.matches("administrator|monitoring|policymaker|management|impersonator")) {
-            entry.addNote("the tag '" + tag + "' gives no rights. Did you mean " + normalizedTag + "?");
+            entry.addNote("the tag '" + tag + "' grants nothing. Did you mean " + normalizedTag + "?");
         }
     }
 

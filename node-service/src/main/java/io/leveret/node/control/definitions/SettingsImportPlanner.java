@@ -97,8 +97,7 @@ final class SettingsImportPlanner {
                     new DefinitionChange.PutParameter(
                             ParameterResource.parseDefinition(vhost, component, name, value, author)));
             if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
-                entry.addNote(
-                        "it has no rights in this cluster, because its author '" + author + "' is not a user here");
+                entry.addNote("it has no permissions, because its author '" + author + "' is not a user here");
             }
         } else {
             entry.skip("Leveret does not have the plugin for the component '" + component + "'");

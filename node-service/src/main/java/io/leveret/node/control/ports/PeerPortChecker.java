@@ -120,7 +120,7 @@ record PeerPortChecker(
             case NO_TLS ->
                 Boolean.FALSE.equals(apiResult.hasTls)
                         ? describeTlsMismatch(self, peer.name())
-                        : "it does not answer a TLS handshake. Check LEVERET_TLS_CLUSTER on " + peer.name();
+                        : "it does not respond to a TLS handshake. Check LEVERET_TLS_CLUSTER on " + peer.name();
             case OPEN -> {
                 if (tls == null && usesMutualTls(port) && Boolean.TRUE.equals(apiResult.hasTls)) {
                     yield describeTlsMismatch(peer.name(), self);

@@ -112,7 +112,7 @@ record ClientMetrics(ClientTotals totals) {
         family.perObject(channels, ClientMetrics::labels)
                 .counter(
                         "rabbitmq_channel_messages_confirmed_total",
-                        "Publishes answered with ack or nack",
+                        "Publishes that were acked or nacked",
                         statistics -> statistics.counters().confirmed(),
                         totals.get(Total.CONFIRMED));
     }
@@ -178,7 +178,7 @@ record ClientMetrics(ClientTotals totals) {
                 .counter("rabbitmq_global_messages_routed_total", "Copies passed to queues", sum(Total.ROUTED))
                 .counter(
                         "rabbitmq_global_messages_confirmed_total",
-                        "Publishes answered with ack or nack",
+                        "Publishes that were acked or nacked",
                         sum(Total.CONFIRMED))
                 .counter(
                         "rabbitmq_global_messages_unroutable_returned_total",

@@ -82,7 +82,7 @@ record NodeMetrics(
                         nodeInfo.isMemoryLow().getAsBoolean())
                 .flag(
                         "leveret_disk_hanging",
-                        "1 while the disk does not answer",
+                        "1 while the disk is unresponsive",
                         nodeInfo.isDiskStalled().getAsBoolean());
     }
 
@@ -189,7 +189,7 @@ record NodeMetrics(
                         ResilientAuthBackend::requestCount)
                 .counter(
                         "leveret_auth_backend_failures_total",
-                        "Those that the backend did not answer",
+                        "Backend requests without a response",
                         ResilientAuthBackend::failureCount);
     }
 }

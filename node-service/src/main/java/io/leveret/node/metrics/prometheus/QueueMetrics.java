@@ -47,7 +47,7 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
     private static void writeDetails(MetricsWriter.Rows<QueueMetricsSnapshot> queues) {
         queues.gauge(
                         "rabbitmq_queue_consumer_capacity",
-                        "Part of the time in which no message waited",
+                        "Fraction of time in which no message waited",
                         QueueMetricsSnapshot::consumerCapacity)
                 .gauge(
                         "rabbitmq_queue_consumer_utilisation",

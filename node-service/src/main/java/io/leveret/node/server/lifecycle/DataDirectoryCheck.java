@@ -106,7 +106,7 @@ public final class DataDirectoryCheck {
                 directoryReset.resetAndRejoin(
                         otherRoster,
                         StoredMetadata.NONE,
-                        "it had formed a separate cluster beside that of " + otherRoster.names());
+                        "it had formed a cluster separate from that of " + otherRoster.names());
             }
             clusterJoin.files().removeClaim(localRoster);
         }

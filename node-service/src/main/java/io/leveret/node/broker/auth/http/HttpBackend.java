@@ -88,15 +88,15 @@ public final class HttpBackend implements AuthBackend {
         }
         return sendRequest(settings.user(), form).thenApply(response -> {
             if (LOGIN_REFUSED_STATUSES.contains(response.status())) {
-                return new LoginResult.Refused(settings.user() + " answered HTTP " + response.status());
+                return new LoginResult.Refused(settings.user() + " returned HTTP " + response.status());
             }
             String body = normalizedBody(settings.user(), response);
             if (DENY.matcher(body).matches()) {
-                return new LoginResult.Refused(settings.user() + " answered deny");
+                return new LoginResult.Refused(settings.user() + " returned deny");
             } else if (!ALLOW_WITH_TAGS.matcher(body).matches()) {
                 throw invalidResponseError(settings.user(), body);
             }
-            notes.accept(settings.user() + " answered allow");
+            notes.accept(settings.user() + " returned allow");
             List<String> tags = grantsTags ? parseTags(body, notes) : List.of();
             return new LoginResult.Accepted(new Account(new UserName(user), tags, Account.NEVER, List.of()));
         });
@@ -141,7 +141,7 @@ public final class HttpBackend implements AuthBackend {
             if (!isAllowed && !DENY.matcher(body).matches()) {
                 throw invalidResponseError(address, body);
             }
-            notes.accept(address + " answered " + (isAllowed ? "allow" : "deny"));
+            notes.accept(address + " returned " + (isAllowed ? "allow" : "deny"));
             return isAllowed;
         });
     }
@@ -205,7 +205,7 @@ public final class HttpBackend implements AuthBackend {
     private static BackendUnavailableException invalidResponseError(WebAddress address, String body) {
         return new BackendUnavailableException(
                 HTTP,
-                address + " answered neither allow nor deny"
+                address + " returned neither allow nor deny"
                         + (body.strip().equals("allow") ? ": remove the line break from its response" : ""));
     }
 

@@ -257,7 +257,7 @@ final class ServerPool implements AutoCloseable {
             if (reason != null && !hasFailed) {
                 LOG.warn("LDAP server {} has failed: {}", this, reason);
             } else if (reason == null && hasFailed) {
-                LOG.info("LDAP server {} answers again", this);
+                LOG.info("LDAP server {} responds again", this);
             }
             hasFailed = reason != null;
         }

@@ -203,6 +203,6 @@ public final class AuthenticationResource {
                 .thenApply(response -> response.status() == NOT_FOUND // older releases lack this route
                         ? List.<AuthBackendView>of()
                         : List.of(Json.convert(Json.parse(response.body()), AuthBackendView[].class)))
-                .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not answer")));
+                .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not respond")));
     }
 }

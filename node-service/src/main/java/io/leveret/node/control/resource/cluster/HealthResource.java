@@ -110,7 +110,7 @@ public final class HealthResource {
         List<NodeReport> nodeReports =
                 reports.stream().filter(report -> report.node().equals(name)).toList();
         return nodeReports.isEmpty()
-                ? failed(Map.of("status", "failed", "reason", "node " + name + " does not answer"))
+                ? failed(Map.of("status", "failed", "reason", "node " + name + " does not respond"))
                 : alarms(nodeReports, "on the node");
     }
 
@@ -256,7 +256,7 @@ public final class HealthResource {
                 hasMajority && isConnected ? stopForecast.mirrorCriticalQueues() : stopForecast.mirroredQueues();
         String reason = hasMajority
                 ? "There are classic mirrored queues without online synchronised mirrors"
-                : "This node has no majority, so it cannot tell whether its queues have online synchronised mirrors";
+                : "This node has no majority, so it cannot check if its queues have online synchronised mirrors";
         return critical.isEmpty()
                 ? ok()
                 : failed(Map.of(

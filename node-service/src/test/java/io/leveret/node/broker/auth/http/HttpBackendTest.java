@@ -179,7 +179,7 @@ class HttpBackendTest {
         body = "allow\n";
         assertOutage(ask(AccessCheck.vhost(ROOT, "")), "remove the line break");
         body = "deny wrong password clover";
-        assertThat(done(logIn())).isEqualTo(new LoginResult.Refused(base + "/user answered deny"));
+        assertThat(done(logIn())).isEqualTo(new LoginResult.Refused(base + "/user returned deny"));
         assertThat(done(ask(AccessCheck.vhost(ROOT, "")))).isFalse();
         assertThat(done(backend.authenticate("", null, notes::add))).isInstanceOf(LoginResult.Refused.class);
     }
@@ -211,7 +211,7 @@ class HttpBackendTest {
     void aStatusThatALoginCanCauseRefusesIt(int given) throws Exception {
         status = given;
 
-        assertThat(done(logIn())).isEqualTo(new LoginResult.Refused(base + "/user answered HTTP " + given));
+        assertThat(done(logIn())).isEqualTo(new LoginResult.Refused(base + "/user returned HTTP " + given));
         assertOutage(ask(AccessCheck.vhost(ROOT, "")), "HTTP " + given);
     }
 

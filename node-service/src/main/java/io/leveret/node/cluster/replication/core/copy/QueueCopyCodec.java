@@ -161,7 +161,7 @@ public final class QueueCopyCodec {
                         in.getList(reader ->
                                 new QueueCopyResponse.MessageChecksum(readId(reader), reader.getFixedLong())));
             case CONSUMER_STATUS -> new QueueCopyResponse.ConsumerStatus(in.getFlag());
-            default -> throw CodecException.unknown("a replication answer of type", type);
+            default -> throw CodecException.unknown("a replication response of type", type);
         };
     }
 
@@ -202,7 +202,7 @@ public final class QueueCopyCodec {
                 && fragment.offset() <= fragment.bodyBytes()
                 && fragment.endOffset() <= fragment.bodyBytes();
         if (!isInBounds || id.epoch() < 1 || id.index() < 1 || fragment.copy().publishId() != null) {
-            throw new CodecException("an impossible part of message " + id);
+            throw new CodecException("an invalid part of message " + id);
         }
         return fragment;
     }
