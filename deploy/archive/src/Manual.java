@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies the manual so that its links work without a checkout: {@code java Manual.java CHECKOUT FOLDER}. Each file that a page links
- * to comes along under {@code source}. A link to a directory of the checkout becomes text, because that may hold build output.
+ * Copies the manual so that its links work without a checkout: {@code java Manual.java CHECKOUT DIRECTORY}. Each file that
+ * a page links to is copied under {@code source}. A link to a directory of the checkout becomes text, because that may
+ * hold build output.
  */
 public final class Manual {
     private static final Pattern LINK = Pattern.compile("\\[([^\\[\\]]*)]\\(([^)\\s:#]+)(#[^)\\s]*)?\\)");

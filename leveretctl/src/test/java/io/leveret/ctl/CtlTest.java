@@ -28,7 +28,7 @@ public abstract class CtlTest {
     public final List<String> requests = new ArrayList<>();
     public HttpServer server;
     public volatile int version = ControlVersion.CURRENT;
-    /** Runs when the answer to a signed request is chosen, so it can change the next one. */
+    /** Runs after the response to a signed request is chosen, so it can change the next one. */
     public volatile Runnable afterRequest = () -> {};
 
     /** The exit status and the output of a run. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of a session when its user changes, whichever admin or node made the change. */
+/** Tests how a change to a user affects its sessions, whichever admin or node made the change. */
 class SessionsTest extends AdminTest {
     private static final String RIGHTS = "/users/guest/rights";
 

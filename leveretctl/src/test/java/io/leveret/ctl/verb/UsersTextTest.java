@@ -6,7 +6,7 @@ import io.leveret.ctl.CtlTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What users have typed stays text, and their passwords stay theirs. */
+/** User input is treated as plain text, and passwords are not disclosed. */
 class UsersTextTest extends CtlTest {
     private void policyIsNamed(String json) {
         answers.put("GET /policies/%2F", "200 [{\"name\":\"" + json + "\",\"priority\":-1,\"definition\":{}}]");

@@ -77,7 +77,7 @@ class LdapLoginTest {
         private final List<String> binds = new CopyOnWriteArrayList<>();
         private final List<String> passwords = new CopyOnWriteArrayList<>();
         private final InMemoryDirectoryServer directory;
-        /** Binds on these connections get no answer. */
+        /** Binds on these connections get no response. */
         private volatile Predicate<Long> isSilent = any -> false;
 
         private volatile long lastConnection;

@@ -207,7 +207,7 @@ class PeersTest {
         }
     }
 
-    /** The figures of a node that is low on memory. */
+    /** The statistics of a node that is low on memory. */
     private LocalStatistics figures() {
         ClientServer amqp = new ClientServer(
                 ServerLimits.defaults(Long.MAX_VALUE),

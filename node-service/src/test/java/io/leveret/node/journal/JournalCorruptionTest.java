@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Damaged bytes on the disk: which streams are reported as damaged, and which continue. */
+/** Tests which streams are reported as corrupt after disk corruption, and which continue. */
 class JournalCorruptionTest {
     private static final int BODY = 200;
     private static final int PER_STREAM = 8;
@@ -229,7 +229,7 @@ class JournalCorruptionTest {
         world.settleDown();
         storage.bytes("manifest-0000000000000001")[LogFileHeader.BYTES + 4] ^= 4;
         world.restart();
-        // The next release writes the damaged manifest anew.
+        // The next reclaim rewrites the corrupt manifest.
         storage.failDirectorySyncWith("manifest-0000000000000002");
         fillLog(6);
         world.settleDown();

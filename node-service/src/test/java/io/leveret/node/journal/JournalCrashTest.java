@@ -13,8 +13,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs a journal step by step in one thread, on a disk that loses unsynced data, and crashes it at random operations,
- * also during recovery. A crash is a power cut, or a kill, which leaves unsynced data to the next power cut. A restart must find the state of one moment, which is not older than the last durable position.
- * Every body must be there, and nothing may count as damaged.
+ * also during recovery. A crash is a power cut, or a kill, which leaves unsynced data to the next power cut. A restart
+ * must find the state of one moment, which is not older than the last durable position. Every body must be there, and
+ * nothing may be reported as corrupt.
  */
 class JournalCrashTest {
     private static final int SEEDS = 60;

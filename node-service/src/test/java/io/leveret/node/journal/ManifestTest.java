@@ -165,7 +165,7 @@ class ManifestTest {
         }
     }
 
-    /** Two streams with checkpoints of four pieces each, of which the first one is damaged at an offset. */
+    /** Two streams with checkpoints of four pieces each, of which the first one is corrupted at an offset. */
     private Manifest corrupt(DiskStorage storage, int offset) throws Exception {
         Manifest manifest = new Manifest(storage, new FileWindow());
         manifest.addCheckpoint(1, 100, 1, state(SOME_PIECES, (byte) 1));

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random damage to the files of a journal: one bit, a page of zeros, or a file that ends too early. After a restart
+ * Corrupts journal files at random: a flipped bit, a page of zeros, or a truncated file. After a restart
  * every message whose own record was not hit is there, whatever else was hit.
  */
 class RandomCorruptionTest {
     private static final int RUNS = Integer.getInteger("damage.runs", 60);
     private static final int PAGE = 512;
 
-    /** The damaged part of one file. */
+    /** The corrupt range of one file. */
     private record Hit(String file, long from, long until) {
         boolean isOn(long position, int bodyBytes) {
             String name = Positions.isInSegment(position)
@@ -170,7 +170,7 @@ class RandomCorruptionTest {
         world.journal.start();
         world.check(expected, context);
 
-        // The damaged file is released, and nothing is lost with it.
+        // The corrupt file is reclaimed, and nothing is lost with it.
         world.journal.settleDown();
         world.check(expected, context + ", released");
         world.journal.restart();

@@ -112,7 +112,7 @@ final class SimulatedStorage implements FileStorage {
         names.values().forEach(each -> each.crash(random));
     }
 
-    /** The bytes of a file. A test may change them to simulate damage. */
+    /** The bytes of a file. A test may change them to simulate corruption. */
     byte[] bytes(String name) {
         return names.get(name).now;
     }

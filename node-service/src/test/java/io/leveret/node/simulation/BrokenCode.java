@@ -13,8 +13,8 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code of a node with one line broken, beside the intact code in one process. Only the file of the line is compiled
- * anew, into a directory of its own.
+ * The code of a node with one line broken, loaded alongside the intact code. Only the affected file is recompiled, into
+ * a directory of its own.
  */
 final class BrokenCode extends ClassLoader {
     private static final String OURS = "io.leveret.node.";

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Breaks one line of the code at a time, as a careless change would. The simulation must notice. Unlike the rules of
- * {@link RuleMutationTest} these lines have no switch: the file is compiled anew. The seed that is known to fail is tried
+ * {@link RuleMutationTest} these lines have no switch: the file is recompiled. The seed that is known to fail is tried
  * first.
  */
 class BrokenLineTest {

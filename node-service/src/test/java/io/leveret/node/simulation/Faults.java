@@ -177,7 +177,7 @@ final class Faults {
         }
     }
 
-    /** The leadership goes back at once. The leader hears of nothing until it leads again. */
+    /** Moves the leadership back immediately. The leader is not notified until it leads again. */
     void moveBack(@Nullable QueuePlacement before, @Nullable QueuePlacement after) {
         if (before != null && before.leader() != null && after != null) {
             SimulatedNode leader = cluster.node(SimulatedMetadata.number(cluster.metadata.newest(), before.leader()));

@@ -52,7 +52,7 @@ final class Ledger {
 
     private final IdRangeSet expired = new IdRangeSet();
     private final List<MessageId> purges = new ArrayList<>();
-    /** Messages whose record was damaged on some disk. */
+    /** Messages whose record was corrupted on some disk. */
     private final Set<PublishId> corrupt = new HashSet<>();
 
     private final List<Lossy> lossy = new ArrayList<>();
@@ -97,7 +97,10 @@ final class Ledger {
         this.isDurable = isDurable;
     }
 
-    /** Whether every journal must tell what became of the id. A purge settles all that is older, on any replica. */
+    /**
+     * Whether every journal must record whether the id is live or settled. A purge settles all that is older, on any
+     * replica.
+     */
     boolean isLasting(MessageId id) {
         return messages.containsKey(id)
                 && !transientDuplicates.contains(id)
@@ -441,7 +444,10 @@ final class Ledger {
         }
     }
 
-    /** A leader that was set back accepts a resend anew. A replica that is promoted before it is in sync may have both ids. */
+    /**
+     * A leader that was rolled back accepts a resend as new. A replica that is promoted before it is in sync may have
+     * both ids.
+     */
     private boolean mayInheritTwice(PublishId message, Lossy promotion) {
         return isSetBack
                 && promotion.kind() != Promotion.Kind.RECOVERED

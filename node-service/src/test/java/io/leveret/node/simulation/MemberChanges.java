@@ -58,7 +58,7 @@ final class MemberChanges {
         }
     }
 
-    /** A node ends when it hears of its removal, and cannot start again. */
+    /** A node exits when it learns of its removal, and cannot start again. */
     private void endRemoved() {
         for (SimulatedNode each : List.copyOf(cluster.nodes)) {
             Integer at = removedAt.get(each.name);

@@ -147,7 +147,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Runs the task later, as for an answer of the disk, if the replica still exists then. */
+    /** Runs the task later, like a disk completion, if the replica still exists then. */
     void later(SimulatedReplica asking, Runnable task) {
         later.add(() -> {
             if (replica == asking) {

@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Compares each view with an answer of RabbitMQ 3.10.8. When a view reads and writes the answer, every field must keep
- * its name and value. The lists in this class name the fields that Leveret leaves out or adds.
+ * Compares each view with a response from RabbitMQ 3.10.8. When a view reads and writes the response, every field must
+ * keep its name and value. The lists in this class name the fields that Leveret leaves out or adds.
  */
 class ViewsTest {
     private static final JsonMapper JSON = JsonMapper.builder()

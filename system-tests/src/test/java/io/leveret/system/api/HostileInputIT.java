@@ -29,8 +29,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Sends wrong names, queries and bodies to every route of the HTTP API. No answer may be a server error, and no process
- * may log an error. The routes come from the admin's table of rights, which its own tests keep complete.
+ * Sends wrong names, queries and bodies to every route of the HTTP API. No response may be a server error, and no
+ * process may log an error. The routes come from the admin's permission table, which its own tests keep complete.
  *
  * <p>A build tries some of the wrong values at each place. {@code -Dhostile.stride=1} tries all.
  */

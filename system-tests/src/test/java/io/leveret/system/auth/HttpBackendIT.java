@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Leveret and RabbitMQ before the same HTTP service. Both cache its answers, so each test has its own users. */
+/** Leveret and RabbitMQ use the same HTTP service. Both cache its responses, so each test has its own users. */
 @Tag("auth")
 @Tag("rabbitmq")
 class HttpBackendIT {

@@ -63,7 +63,7 @@ record MigrationSteps(Cluster leveret, RabbitMqCluster rabbit, Certificates cert
         soon().untilAsserted(() -> assertThat(run(words)).contains("is empty"));
     }
 
-    /** The figure includes what a bridge holds, which a turn of the migration would requeue and so duplicate. */
+    /** The count includes what a bridge holds, which a turn of the migration would requeue and so duplicate. */
     void awaitLeft(String queue, long count) {
         soon().untilAsserted(() ->
                 assertThat(row(queue).path("left").asLong(-1)).as(queue).isEqualTo(count));

@@ -68,7 +68,7 @@ final class Passage implements AutoCloseable {
         return history.confirmed();
     }
 
-    /** Whether every publish has an answer, and every confirmed message has arrived. */
+    /** Whether every publish is confirmed or nacked, and every confirmed message has arrived. */
     boolean isComplete() {
         return publisher.isAnswered() && history.missing() == 0;
     }

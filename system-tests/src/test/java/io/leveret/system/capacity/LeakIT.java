@@ -48,8 +48,8 @@ class LeakIT {
     private static final long MAX_OBJECTS_GROWTH = CONNECTIONS / 10;
 
     /**
-     * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five minutes,
-     * and a slower run has more samples. The answers to the last 50,000 permission checks stay.
+     * Bounded caches. The routes of the last messages name queues. The rates of what a sample has seen stay for five
+     * minutes, and a slower run has more samples. The results of the last 50,000 permission checks stay.
      */
     private static final String REMEMBERED =
             "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey)";
@@ -183,7 +183,7 @@ class LeakIT {
                     CountDownLatch closed = new CountDownLatch(1);
                     channel.addShutdownListener(cause -> closed.countDown());
                     try {
-                        // The last error needs an answer from the cluster, which takes longer.
+                        // The last error needs a response from the cluster, which takes longer.
                         faults.get(i % 20 == 0 ? 4 : i % 4).on(channel);
                     } catch (IOException | ShutdownSignalException e) {
                         assertThat(channel.isOpen()).isFalse();

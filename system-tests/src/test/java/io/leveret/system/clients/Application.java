@@ -84,7 +84,7 @@ final class Application {
         }
     }
 
-    /** Ends the clients for good. The other processes go on with what is left. */
+    /** Stops the clients permanently. The other processes continue with the remaining work. */
     synchronized void stopClients() throws InterruptedException {
         List<String> clients = commands.keySet().stream()
                 .filter(each -> each.startsWith(CLIENT))

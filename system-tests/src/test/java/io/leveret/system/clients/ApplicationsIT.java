@@ -47,7 +47,7 @@ class ApplicationsIT {
                     .split(","));
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    /** Clients wait up to ten seconds for an answer, and a process that ended needs some more to start again. */
+    /** Clients wait up to ten seconds for a response, and a process that ended needs some more to start again. */
     private static final long MAX_PAUSE_MILLIS = 60_000;
 
     private static final long CALM_SECONDS = 10;
@@ -177,7 +177,7 @@ class ApplicationsIT {
         return all.stream();
     }
 
-    /** Prints the figures, and returns what is wrong. */
+    /** Prints the statistics, and returns the violations. */
     private static List<String> judge(Application application, long end) throws IOException {
         List<String> problems = new ArrayList<>();
         List<Ledger.Flow> flows = application.ledger().flows(end);

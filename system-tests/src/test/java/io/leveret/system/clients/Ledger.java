@@ -35,12 +35,12 @@ final class Ledger {
     }
 
     /**
-     * The figures of one flow.
+     * The statistics of one flow.
      *
-     * @param accepted how many items the broker has accepted; 0 for requests, where only the answer counts
+     * @param accepted how many items the broker has accepted; 0 for requests, where only the response counts
      * @param done how many different items are done
      * @param missing accepted items that are not done
-     * @param isRisky whether the framework itself may lose items, so that missing ones are no fault of the broker
+     * @param isRisky whether the framework itself may lose items, so that missing ones are not blamed on the broker
      * @param repeated how many times an item was done again
      * @param failed how many sends or requests failed
      * @param pauseMillis the longest time in which nothing was done

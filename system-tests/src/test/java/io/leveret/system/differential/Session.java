@@ -97,7 +97,7 @@ final class Session implements AutoCloseable {
         return channels.get(channel);
     }
 
-    /** Returns when the channel has run its earlier commands. access.request has an answer and no effect. */
+    /** Returns when the channel has run its earlier commands. access.request has a response and no effect. */
     private void roundTrip(int channel) throws IOException {
         if (channels.containsKey(channel)) {
             link.send(channel, Method.ACCESS, List.of("/data", 0));

@@ -47,7 +47,7 @@ final class Wire {
 
     private Wire() {}
 
-    /** A value in a table that is no string, list or table. A fraction is given by its bits. */
+    /** A value in a table that is not a string, list or table. A fraction is given by its bits. */
     record Typed(char type, long bits) {
         static final Typed TRUE = new Typed('t', 1);
         static final Typed VOID = new Typed('V', 0);

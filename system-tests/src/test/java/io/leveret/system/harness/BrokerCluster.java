@@ -48,7 +48,7 @@ public abstract class BrokerCluster implements AutoCloseable, ErrorLines.Log {
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
     private final Map<String, LogFile> logs = new ConcurrentHashMap<>();
 
-    /** An answer of the HTTP API. */
+    /** A response from the HTTP API. */
     public record Answer(int status, String body) {
         public JsonNode json() {
             return JSON.readTree(body);

@@ -101,7 +101,7 @@ final class OperatorCommands {
         });
     }
 
-    /** A running node ends when it learns that it is no member. */
+    /** A running node exits when it learns that it is no longer a member. */
     private void startIfEndedAsForgotten() throws Exception {
         if (machines.hasEndedByItself(node) && machines.lastWords(node).contains("has forgotten this node")) {
             machines.says("rabbit" + node + " has ended, because it is forgotten");

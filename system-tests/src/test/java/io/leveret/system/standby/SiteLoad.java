@@ -28,9 +28,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /**
- * A publisher and a consumer that use whichever cluster is active, and note what became of each message. A message is its
- * number, and goes to the queue of that number modulo their count. The consumer takes no more than is published, so a backlog
- * stays. Times are milliseconds since 1970.
+ * A publisher and a consumer that use whichever cluster is active, and record the outcome of each message. A message is
+ * its number, and goes to the queue of that number modulo their count. The consumer takes no more than is published, so
+ * a backlog stays. Times are milliseconds since 1970.
  */
 final class SiteLoad implements AutoCloseable {
     private static final int MAX_MESSAGES = 8_000_000;

@@ -173,7 +173,10 @@ class PredictionsIT {
             outcomes.merge(isWarned ? "preview: stays unsynchronised" : "preview: no warning", 1, Integer::sum);
         }
 
-        /** An answer holds for its moment. So wait until no running mirror is about to join or to be dropped. */
+        /**
+         * A prediction is only valid for the current state, so wait until no running mirror is about to join or to be
+         * dropped.
+         */
         private void awaitRest() {
             List<JsonNode> last = new ArrayList<>();
             await().pollInterval(Duration.ofMillis(500)).until(() -> {

@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes with confirms. A publish without an answer is never sent again, so each message is published once. */
+/** Publishes with confirms. An unconfirmed publish is never resent, so each message is published once. */
 public final class LoadPublisher extends LoadClient {
-    /** Publishes of a channel that may wait for their answers. */
+    /** Maximum number of outstanding publishes per channel. */
     private static final int MAX_UNANSWERED = 500;
 
     private final String exchange;
@@ -106,7 +106,7 @@ public final class LoadPublisher extends LoadClient {
         return publishedSoFar;
     }
 
-    /** Whether all publishes on an open connection have an answer. */
+    /** Whether all publishes on an open connection are confirmed or nacked. */
     public boolean isAnswered() {
         return !isConnected() || unanswered.isEmpty();
     }

@@ -33,7 +33,7 @@ public final class Workload implements AutoCloseable {
         publishers.forEach(each -> each.stopAfter(Long.MAX_VALUE));
     }
 
-    /** Whether all publishes on open connections have an answer. */
+    /** Whether all publishes on open connections are confirmed or nacked. */
     public boolean isAnswered() {
         return publishers.stream().allMatch(LoadPublisher::isAnswered);
     }

@@ -381,7 +381,7 @@ class BrowserTest extends AdminTest {
         complainsOfNothing();
     }
 
-    /** Waits for the page with this message, which is the answer to the last click. */
+    /** Waits for the page with this message, which is the result of the last click. */
     private static void done(String sentence) {
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector(".banner.ok"), sentence));
     }

@@ -131,7 +131,7 @@ class FederationPlannerTest {
         assertThat(links()).isEmpty();
     }
 
-    /** A bridge runs on while the next plan equals its own, and starts anew when it does not. */
+    /** A bridge keeps running while its plan is unchanged, and restarts otherwise. */
     @Test
     void onlyTheLinksOfAChangedUpstreamGetAnotherPlan() {
         policy("^x$", Map.of("federation-upstream-set", "all"));

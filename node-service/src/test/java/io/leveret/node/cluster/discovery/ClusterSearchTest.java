@@ -33,7 +33,7 @@ class ClusterSearchTest {
         return new ClusterSearch(address(node).name(), listed, founders, "of " + node);
     }
 
-    /** Each node hears any of the others, and their answers may be old. */
+    /** Each node receives responses from any subset of the others, and these may be stale. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void nodesThatSeeDifferentOthersFoundExactlyOneCluster(boolean isListed) {

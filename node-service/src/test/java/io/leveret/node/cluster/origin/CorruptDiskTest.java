@@ -84,7 +84,7 @@ class CorruptDiskTest {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             publish(cluster, "q");
-            // Both are gone at once, and the damaged one returns first.
+            // Both nodes are killed together, and the corrupt one returns first.
             cluster.node("a").kill();
             cluster.node("b").kill();
             cluster.metadata.apply(new ClusterCommand.NodeDown(new NodeName("a"), cluster.node("a").boot));

@@ -419,7 +419,7 @@ class MirroredQueueClusterTest {
                 awaitConfirmed(publisher, round * 500L);
             }
             await().until(() -> cluster.node("a").replicas.budget().bytes() < 1 << 20);
-            // The release of log files is done, so the damaged records are not moved any more.
+            // Wait until the log files are reclaimed, so that the corrupt records no longer move.
             await().until(() -> cluster.node("a").journal().statistics().logFiles() <= 3);
             int corrupt = corruptBodies(directory.resolve("a"), filler);
             assertThat(corrupt).isPositive();

@@ -119,8 +119,8 @@ class ReturningNodeTest {
     }
 
     /**
-     * A release would rewrite damaged files without their damaged records. If the node then stopped, its next start
-     * would find no damage to report.
+     * Reclaiming would rewrite corrupt files without their corrupt records. If the node then stopped, its next start
+     * would find no corruption to report.
      */
     @Test
     void theJournalReleasesNothingBeforeTheClusterKnowsOfTheCorruption() throws Exception {

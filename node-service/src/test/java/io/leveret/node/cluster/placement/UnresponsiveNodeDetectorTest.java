@@ -13,7 +13,7 @@ class UnresponsiveNodeDetectorTest {
     private final UnresponsiveNodeDetector watch = new UnresponsiveNodeDetector(Duration.ofSeconds(2));
     private int silent = 1;
 
-    /** One check for each character: a digit counts the reads from a suspect, and a dash is an answer to Raft. */
+    /** One check for each character: a digit counts the reads from a suspect, and a dash is a Raft response. */
     private String due(String checks) {
         StringBuilder due = new StringBuilder();
         checks.chars()

@@ -13,7 +13,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Followers are told of commits here, and hear nothing of them from a leader. */
+/** The test notifies the followers of commits; no leader does. */
 @Timeout(120)
 class FollowerCommitAdvancerTest extends MetadataStores {
     @Test

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Commit 3aa213d wrote {@code golden/format-1-mirrored-metadata.zip} on one of three nodes. Mirrors were removed and added,
- * each node was killed, one with a transient queue under when-synced, and one returned with a damaged journal. The log is
- * complete, and the snapshot is that of the last stop.
+ * Commit 3aa213d wrote {@code golden/format-1-mirrored-metadata.zip} on one of three nodes. Mirrors were removed and
+ * added, each node was killed, one with a transient queue under when-synced, and one returned with a corrupt journal.
+ * The log is complete, and the snapshot is that of the last stop.
  */
 class V1MetadataConverterTest {
     @TempDir

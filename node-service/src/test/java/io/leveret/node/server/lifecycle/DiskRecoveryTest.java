@@ -205,7 +205,7 @@ class DiskRecoveryTest extends WholeNodesTest {
         assertThat(b.process.memberControl().reset(ResetMode.SAVING).setAside()).hasSize(1);
         assertThat(setAside(b)).containsExactly("only.b 200");
 
-        // On its own it is no second cluster by accident, so it stays.
+        // Without LEVERET_JOIN the node forms its own cluster on purpose, so it stays in it.
         b.environment.remove("LEVERET_JOIN");
         b.configureAgain();
         b.process.startBroker();

@@ -43,7 +43,7 @@ class ForceBootTest extends WholeNodesTest {
         b.fill("ha.again");
         await().until(() -> a.store().cluster().load(a.address.name()).replicas() == 3);
 
-        // Node b runs on, and hears of the forced start only when a listens again.
+        // Node b keeps running, and learns of the forced start only when a listens again.
         a.process.stopBroker();
         await().until(() -> b.process.state().equals("paused"));
         a.server.close();

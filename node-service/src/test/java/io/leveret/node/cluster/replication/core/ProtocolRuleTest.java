@@ -136,7 +136,7 @@ class ProtocolRuleTest {
                 .isFalse();
     }
 
-    /** Epoch 4 gave way in a planned move. The publish was sent first to the lost leader of epoch 3. */
+    /** Epoch 4 ended with a planned move. The publish was sent first to the lost leader of epoch 3. */
     private static boolean isRedeliveredAfterAMove(ProtocolRules rules) {
         LeaderFixture leader = new LeaderFixture(
                 LeaderFixture.manualSync(),

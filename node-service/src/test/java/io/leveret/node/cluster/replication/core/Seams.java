@@ -105,7 +105,7 @@ public final class Seams {
      *
      * @param checkpoint null if there is none
      * @param covered how many of the records the checkpoint covers
-     * @param records a damaged one is empty
+     * @param records the journal's records; a corrupt one is empty
      */
     public ReplicaState recover(byte @Nullable [] checkpoint, int covered, List<byte[]> records) {
         ReplicaState state = replay(checkpoint, covered, records);
@@ -135,11 +135,11 @@ public final class Seams {
     }
 
     /**
-     * Compares a replica with what its journal says of it. A restart could find the replica in any of its states, so
-     * the two must agree at every moment, except for what a restart forgets.
+     * Compares a replica with the state in its journal. A restart could find the replica in any of its states, so
+     * the two must agree at every moment, except for what a restart loses.
      *
-     * @param isLasting whether the journal must tell what became of an id
-     * @param isAnswered whether a publish never comes again. Its entry goes at different times
+     * @param isLasting whether the journal must record whether an id is live or settled
+     * @param isAnswered whether a publish is never resent. Its entry is removed at different times
      * @return the difference, or null
      */
     public @Nullable String differenceFromJournal(
@@ -185,11 +185,11 @@ public final class Seams {
     }
 
     /**
-     * Compares a replica that was read back from the journal, perhaps with a checkpoint, with what all its records lead
-     * to. A checkpoint may tell more of transient messages.
+     * Compares a replica that was replayed from the journal, perhaps from a checkpoint, with the result of applying all
+     * its records. A checkpoint may contain more about transient messages.
      *
-     * @param isLasting whether the journal must tell what became of an id
-     * @param isAnswered whether a publish never comes again. Its entry goes at different times
+     * @param isLasting whether the journal must record whether an id is live or settled
+     * @param isAnswered whether a publish is never resent. Its entry is removed at different times
      * @return the difference, or null
      */
     public @Nullable String differenceAfterRestart(
@@ -227,10 +227,10 @@ public final class Seams {
     }
 
     /**
-     * All that two replicas of one moment must have in common: what became of each id and of each publish that may come
-     * again.
+     * Describes what two replicas at the same position must agree on: the state of each id, and of each publish that
+     * may be resent.
      *
-     * @param isAnswered whether a publish never comes again. Replicas forget it at different times
+     * @param isAnswered whether a publish is never resent. Replicas remove its entry at different times
      */
     public static String account(ReplicaState state, Predicate<PublishId> isAnswered) {
         DedupeTables dedupe = state.dedupeTables();
