@@ -1,8 +1,8 @@
 package io.leveret.node.bridge;
 
-import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
 import io.leveret.node.amqp.client.ClientSettings;
+import io.leveret.node.amqp.client.RemoteBrokerConnection;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.runtime.Interruption;
@@ -41,7 +41,7 @@ public final class RemoteConnections {
     private static final class SharedConnection {
         final Key key;
         final ClientSettings settings;
-        final CompletableFuture<ClientConnection> connection = new CompletableFuture<>();
+        final CompletableFuture<RemoteBrokerConnection> connection = new CompletableFuture<>();
         /** Number of sources and targets that use this connection or are waiting for it. */
         int referenceCount;
 
@@ -53,13 +53,13 @@ public final class RemoteConnections {
         }
 
         @Nullable
-        ClientConnection connectionOrNull() {
+        RemoteBrokerConnection connectionOrNull() {
             return connection.isCompletedExceptionally() ? null : connection.getNow(null);
         }
 
         /** Returns whether another lease may fit. The channel limit is only known after the handshake. */
         boolean mayHaveCapacity() {
-            ClientConnection established = connectionOrNull();
+            RemoteBrokerConnection established = connectionOrNull();
             return established == null
                     ? !connection.isDone()
                     : established.isOpen() && leaseCount < Math.max(1, established.maxChannel() / CHANNELS_PER_LEASE);
@@ -69,14 +69,14 @@ public final class RemoteConnections {
     /** The right to use a shared connection. */
     final class Lease implements AutoCloseable {
         private final SharedConnection shared;
-        private final ClientConnection connection;
+        private final RemoteBrokerConnection connection;
 
-        private Lease(SharedConnection shared, ClientConnection connection) {
+        private Lease(SharedConnection shared, RemoteBrokerConnection connection) {
             this.shared = shared;
             this.connection = connection;
         }
 
-        ClientConnection connection() {
+        RemoteBrokerConnection connection() {
             return connection;
         }
 
@@ -96,7 +96,7 @@ public final class RemoteConnections {
         while (true) {
             SharedConnection shared = retain(key);
             try {
-                ClientConnection connection = await(shared.connection);
+                RemoteBrokerConnection connection = await(shared.connection);
                 synchronized (connectionsByKey) {
                     // A broken connection is returned rather than retried, so that opening a channel reports the cause.
                     if (shared.mayHaveCapacity() || !connection.isOpen()) {
@@ -126,7 +126,8 @@ public final class RemoteConnections {
             candidates.add(shared);
         }
         try {
-            shared.connection.complete(ClientConnection.open(shared.settings, key.name(), maxMessageBytes, clock));
+            shared.connection.complete(
+                    RemoteBrokerConnection.open(shared.settings, key.name(), maxMessageBytes, clock));
         } catch (ClientException e) {
             shared.connection.completeExceptionally(e);
         } finally {
@@ -145,7 +146,8 @@ public final class RemoteConnections {
         }
     }
 
-    private static ClientConnection await(CompletableFuture<ClientConnection> connection) throws BridgeException {
+    private static RemoteBrokerConnection await(CompletableFuture<RemoteBrokerConnection> connection)
+            throws BridgeException {
         try {
             return connection.get();
         } catch (ExecutionException e) {
@@ -168,7 +170,7 @@ public final class RemoteConnections {
                     shared.key,
                     (key, candidates) -> candidates.remove(shared) && candidates.isEmpty() ? null : candidates);
         }
-        ClientConnection unused = shared.connectionOrNull();
+        RemoteBrokerConnection unused = shared.connectionOrNull();
         if (unused != null) {
             unused.close();
         }
@@ -180,7 +182,7 @@ public final class RemoteConnections {
         synchronized (connectionsByKey) {
             for (SharedConnection connection :
                     connectionsByKey.values().stream().flatMap(List::stream).toList()) {
-                ClientConnection established = connection.connectionOrNull();
+                RemoteBrokerConnection established = connection.connectionOrNull();
                 if (established != null
                         && established.isOpen()
                         && connection.key.name().startsWith(namePrefix)) {

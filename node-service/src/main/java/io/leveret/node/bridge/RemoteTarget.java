@@ -2,8 +2,8 @@ package io.leveret.node.bridge;
 
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
-import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.client.RemoteBrokerConnection;
 import io.leveret.node.amqp.wire.BasicMethod;
 import io.leveret.node.amqp.wire.ConfirmMethod;
 import io.leveret.node.amqp.wire.Method;
@@ -88,7 +88,7 @@ final class RemoteTarget implements Target {
         private long lastSequenceNumber;
         private @Nullable String closeReason;
 
-        PublishChannel(ClientConnection connection, Target.Listener listener) throws ClientException {
+        PublishChannel(RemoteBrokerConnection connection, Target.Listener listener) throws ClientException {
             this.listener = listener;
             this.channel = connection.openChannel(this);
             if (usesConfirms) {

@@ -2,8 +2,8 @@ package io.leveret.node.bridge;
 
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
-import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.client.RemoteBrokerConnection;
 import io.leveret.node.amqp.wire.ExchangeMethod;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.QueueMethod;
@@ -27,9 +27,9 @@ final class RemoteTopology implements Topology {
     private static final Pattern UNREACHABLE =
             Pattern.compile("(is down or inaccessible|failed to restart|stopped by supervisor|due to timeout)$");
 
-    private final ClientConnection connection;
+    private final RemoteBrokerConnection connection;
 
-    RemoteTopology(ClientConnection connection) {
+    RemoteTopology(RemoteBrokerConnection connection) {
         this.connection = connection;
     }
 

@@ -3,8 +3,8 @@ package io.leveret.node.crosscluster;
 import io.leveret.model.VhostName;
 import io.leveret.node.amqp.client.ChannelListener;
 import io.leveret.node.amqp.client.ClientChannel;
-import io.leveret.node.amqp.client.ClientConnection;
 import io.leveret.node.amqp.client.ClientException;
+import io.leveret.node.amqp.client.RemoteBrokerConnection;
 import io.leveret.node.amqp.wire.QueueMethod;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.runtime.NodeClock;
@@ -20,10 +20,10 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
     private static final int MAX_URI_LENGTH = 2048;
 
     private final String redactedUri;
-    private final ClientConnection connection;
+    private final RemoteBrokerConnection connection;
     private final ClientChannel channel;
 
-    private RemoteClusterConnection(String redactedUri, ClientConnection connection) throws ClientException {
+    private RemoteClusterConnection(String redactedUri, RemoteBrokerConnection connection) throws ClientException {
         this.redactedUri = redactedUri;
         this.connection = connection;
         this.channel = connection.openChannel(ChannelListener.NONE);
@@ -77,9 +77,9 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
         Set<String> reasons = new TreeSet<>();
         boolean isRefused = false;
         for (BrokerAddress address : addresses) {
-            ClientConnection connection = null;
+            RemoteBrokerConnection connection = null;
             try {
-                connection = ClientConnection.open(address.settings(), "Replication of vhost " + vhost, 0, clock);
+                connection = RemoteBrokerConnection.open(address.settings(), "Replication of vhost " + vhost, 0, clock);
                 return new RemoteClusterConnection(address.redactedUri(), connection);
             } catch (ClientException | BrokerAddress.InvalidAddressException e) {
                 reasons.add(address.redactedUri() + ": " + e.getMessage());

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * with an alarm stops reading. A separate thread does all the writing, so that no caller blocks on a write.
  * Thread-safe.
  */
-public final class ClientConnection implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+public final class RemoteBrokerConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteBrokerConnection.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final FrameSocket socket;
@@ -50,7 +50,7 @@ public final class ClientConnection implements AutoCloseable {
     /** The channel that just received a content header, and must admit the body. Accessed only by the reader thread. */
     private @Nullable ClientChannel channelAwaitingAdmission;
 
-    private ClientConnection(
+    private RemoteBrokerConnection(
             FrameSocket socket, Handshake.NegotiatedSettings negotiated, int maxMessageBytes, NodeClock clock) {
         this.socket = socket;
         this.negotiated = negotiated;
@@ -64,14 +64,14 @@ public final class ClientConnection implements AutoCloseable {
      * @param name the connection name that the remote broker displays
      * @param maxMessageBytes the maximum message size; larger deliveries are not read into memory
      */
-    public static ClientConnection open(ClientSettings settings, String name, int maxMessageBytes, NodeClock clock)
-            throws ClientException {
+    public static RemoteBrokerConnection open(
+            ClientSettings settings, String name, int maxMessageBytes, NodeClock clock) throws ClientException {
         try {
             FrameSocket socket = FrameSocket.connect(settings);
-            ClientConnection connection = null;
+            RemoteBrokerConnection connection = null;
             try {
                 Handshake.NegotiatedSettings negotiated = new Handshake(socket, settings).perform(name);
-                connection = new ClientConnection(socket, negotiated, maxMessageBytes, clock);
+                connection = new RemoteBrokerConnection(socket, negotiated, maxMessageBytes, clock);
                 connection.reader.execute(connection::readLoop);
                 return connection;
             } finally {
