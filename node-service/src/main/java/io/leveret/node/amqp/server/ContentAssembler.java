@@ -56,11 +56,6 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
         this.errorHandler = errorHandler;
     }
 
-    /** Returns whether a publish is partially assembled. */
-    boolean isAssembling() {
-        return method != null;
-    }
-
     void start(BasicMethod.Publish publish) {
         method = publish;
         hasHeader = false;
@@ -123,7 +118,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     @Override
     public boolean isDestinationStalled() {
-        BasicMethod.Publish publish = Objects.requireNonNull(method, "a reservation without a publish");
+        BasicMethod.Publish publish = Objects.requireNonNull(method, "no publish is being assembled");
         return isDestinationStalled.test(
                 new Message(publish.exchange(), publish.routingKey(), header, EMPTY, isPersistent));
     }

@@ -11,10 +11,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: sets the prefetch, the maximum number of unsettled deliveries. */
     record Qos(int prefetchSize, int prefetchCount, boolean isGlobal) implements BasicMethod {
         static Qos read(MethodReader in) {
-            int prefetchSize = in.longInt();
-            int prefetchCount = in.shortInt();
-            int bits = in.octet();
-            return new Qos(prefetchSize, prefetchCount, (bits & 1) != 0);
+            return new Qos(in.longInt(), in.shortInt(), in.bit());
         }
 
         @Override
@@ -40,12 +37,7 @@ public sealed interface BasicMethod extends Method {
             implements BasicMethod {
         static Consume read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            String consumerTag = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Consume(
-                    queue, consumerTag, (bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0, arguments);
+            return new Consume(in.shortString(), in.shortString(), in.bit(), in.bit(), in.bit(), in.bit(), in.table());
         }
 
         @Override
@@ -61,8 +53,7 @@ public sealed interface BasicMethod extends Method {
     /** Server: the consumer is started. */
     record ConsumeOk(String consumerTag) implements BasicMethod {
         static ConsumeOk read(MethodReader in) {
-            String consumerTag = in.shortString();
-            return new ConsumeOk(consumerTag);
+            return new ConsumeOk(in.shortString());
         }
 
         @Override
@@ -74,9 +65,7 @@ public sealed interface BasicMethod extends Method {
     /** Client or server: cancels a consumer. */
     record Cancel(String consumerTag, boolean isNoWait) implements BasicMethod {
         static Cancel read(MethodReader in) {
-            String consumerTag = in.shortString();
-            int bits = in.octet();
-            return new Cancel(consumerTag, (bits & 1) != 0);
+            return new Cancel(in.shortString(), in.bit());
         }
 
         @Override
@@ -89,8 +78,7 @@ public sealed interface BasicMethod extends Method {
     /** Client or server: confirms a cancel. */
     record CancelOk(String consumerTag) implements BasicMethod {
         static CancelOk read(MethodReader in) {
-            String consumerTag = in.shortString();
-            return new CancelOk(consumerTag);
+            return new CancelOk(in.shortString());
         }
 
         @Override
@@ -106,10 +94,7 @@ public sealed interface BasicMethod extends Method {
 
         static Publish read(MethodReader in) {
             in.shortInt();
-            String exchange = in.cachedShortString();
-            String routingKey = in.cachedShortString();
-            int bits = in.octet();
-            return new Publish(exchange, routingKey, (bits & 1) != 0, (bits & 2) != 0);
+            return new Publish(in.cachedShortString(), in.cachedShortString(), in.bit(), in.bit());
         }
 
         @Override
@@ -124,11 +109,7 @@ public sealed interface BasicMethod extends Method {
     /** Server: returns a message that it could not route; its content follows. */
     record Return(int replyCode, String replyText, String exchange, String routingKey) implements BasicMethod {
         static Return read(MethodReader in) {
-            int replyCode = in.shortInt();
-            String replyText = in.shortString();
-            String exchange = in.shortString();
-            String routingKey = in.shortString();
-            return new Return(replyCode, replyText, exchange, routingKey);
+            return new Return(in.shortInt(), in.shortString(), in.shortString(), in.shortString());
         }
 
         @Override
@@ -144,12 +125,7 @@ public sealed interface BasicMethod extends Method {
     record Deliver(String consumerTag, long deliveryTag, boolean isRedelivered, String exchange, String routingKey)
             implements BasicMethod {
         static Deliver read(MethodReader in) {
-            String consumerTag = in.shortString();
-            long deliveryTag = in.longLong();
-            int bits = in.octet();
-            String exchange = in.shortString();
-            String routingKey = in.shortString();
-            return new Deliver(consumerTag, deliveryTag, (bits & 1) != 0, exchange, routingKey);
+            return new Deliver(in.shortString(), in.longLong(), in.bit(), in.shortString(), in.shortString());
         }
 
         @Override
@@ -166,9 +142,7 @@ public sealed interface BasicMethod extends Method {
     record Get(String queue, boolean isNoAck) implements BasicMethod {
         static Get read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            int bits = in.octet();
-            return new Get(queue, (bits & 1) != 0);
+            return new Get(in.shortString(), in.bit());
         }
 
         @Override
@@ -183,12 +157,7 @@ public sealed interface BasicMethod extends Method {
     record GetOk(long deliveryTag, boolean isRedelivered, String exchange, String routingKey, int messageCount)
             implements BasicMethod {
         static GetOk read(MethodReader in) {
-            long deliveryTag = in.longLong();
-            int bits = in.octet();
-            String exchange = in.shortString();
-            String routingKey = in.shortString();
-            int messageCount = in.longInt();
-            return new GetOk(deliveryTag, (bits & 1) != 0, exchange, routingKey, messageCount);
+            return new GetOk(in.longLong(), in.bit(), in.shortString(), in.shortString(), in.longInt());
         }
 
         @Override
@@ -217,9 +186,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: acknowledges deliveries. Server: confirms publishes. */
     record Ack(long deliveryTag, boolean isMultiple) implements BasicMethod {
         static Ack read(MethodReader in) {
-            long deliveryTag = in.longLong();
-            int bits = in.octet();
-            return new Ack(deliveryTag, (bits & 1) != 0);
+            return new Ack(in.longLong(), in.bit());
         }
 
         @Override
@@ -232,9 +199,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: rejects one delivery. */
     record Reject(long deliveryTag, boolean isRequeue) implements BasicMethod {
         static Reject read(MethodReader in) {
-            long deliveryTag = in.longLong();
-            int bits = in.octet();
-            return new Reject(deliveryTag, (bits & 1) != 0);
+            return new Reject(in.longLong(), in.bit());
         }
 
         @Override
@@ -247,8 +212,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: requeues all unsettled deliveries; the server does not reply. */
     record RecoverAsync(boolean isRequeue) implements BasicMethod {
         static RecoverAsync read(MethodReader in) {
-            int bits = in.octet();
-            return new RecoverAsync((bits & 1) != 0);
+            return new RecoverAsync(in.bit());
         }
 
         @Override
@@ -260,8 +224,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: requeues all unsettled deliveries. */
     record Recover(boolean isRequeue) implements BasicMethod {
         static Recover read(MethodReader in) {
-            int bits = in.octet();
-            return new Recover((bits & 1) != 0);
+            return new Recover(in.bit());
         }
 
         @Override
@@ -276,9 +239,7 @@ public sealed interface BasicMethod extends Method {
     /** Client: rejects deliveries. Server: refuses publishes. */
     record Nack(long deliveryTag, boolean isMultiple, boolean isRequeue) implements BasicMethod {
         static Nack read(MethodReader in) {
-            long deliveryTag = in.longLong();
-            int bits = in.octet();
-            return new Nack(deliveryTag, (bits & 1) != 0, (bits & 2) != 0);
+            return new Nack(in.longLong(), in.bit(), in.bit());
         }
 
         @Override

@@ -35,8 +35,7 @@ public sealed interface ChannelMethod extends Method {
     /** Client or server: stops or starts the flow of messages. */
     record Flow(boolean isActive) implements ChannelMethod {
         static Flow read(MethodReader in) {
-            int bits = in.octet();
-            return new Flow((bits & 1) != 0);
+            return new Flow(in.bit());
         }
 
         @Override
@@ -48,8 +47,7 @@ public sealed interface ChannelMethod extends Method {
     /** Client or server: confirms a flow change. */
     record FlowOk(boolean isActive) implements ChannelMethod {
         static FlowOk read(MethodReader in) {
-            int bits = in.octet();
-            return new FlowOk((bits & 1) != 0);
+            return new FlowOk(in.bit());
         }
 
         @Override
@@ -61,11 +59,7 @@ public sealed interface ChannelMethod extends Method {
     /** Client or server: closes the channel. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ChannelMethod {
         static Close read(MethodReader in) {
-            int replyCode = in.shortInt();
-            String replyText = in.shortString();
-            int failedClassId = in.shortInt();
-            int failedMethodId = in.shortInt();
-            return new Close(replyCode, replyText, failedClassId, failedMethodId);
+            return new Close(in.shortInt(), in.shortString(), in.shortInt(), in.shortInt());
         }
 
         @Override

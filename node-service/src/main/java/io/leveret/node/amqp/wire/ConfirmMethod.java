@@ -9,8 +9,7 @@ public sealed interface ConfirmMethod extends Method {
     /** Client: enters confirm mode. */
     record Select(boolean isNoWait) implements ConfirmMethod {
         static Select read(MethodReader in) {
-            int bits = in.octet();
-            return new Select((bits & 1) != 0);
+            return new Select(in.bit());
         }
 
         @Override

@@ -17,12 +17,7 @@ public sealed interface ConnectionMethod extends Method {
             byte[] locales)
             implements ConnectionMethod {
         static Start read(MethodReader in) {
-            int versionMajor = in.octet();
-            int versionMinor = in.octet();
-            Map<String, @Nullable Object> serverProperties = in.table();
-            byte[] mechanisms = in.longString();
-            byte[] locales = in.longString();
-            return new Start(versionMajor, versionMinor, serverProperties, mechanisms, locales);
+            return new Start(in.octet(), in.octet(), in.table(), in.longString(), in.longString());
         }
 
         @Override
@@ -39,11 +34,7 @@ public sealed interface ConnectionMethod extends Method {
     record StartOk(Map<String, @Nullable Object> clientProperties, String mechanism, byte[] response, String locale)
             implements ConnectionMethod {
         static StartOk read(MethodReader in) {
-            Map<String, @Nullable Object> clientProperties = in.table();
-            String mechanism = in.shortString();
-            byte[] response = in.longString();
-            String locale = in.shortString();
-            return new StartOk(clientProperties, mechanism, response, locale);
+            return new StartOk(in.table(), in.shortString(), in.longString(), in.shortString());
         }
 
         @Override
@@ -58,8 +49,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Server: sends a SASL challenge. */
     record Secure(byte[] challenge) implements ConnectionMethod {
         static Secure read(MethodReader in) {
-            byte[] challenge = in.longString();
-            return new Secure(challenge);
+            return new Secure(in.longString());
         }
 
         @Override
@@ -71,8 +61,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Client: responds to a SASL challenge. */
     record SecureOk(byte[] response) implements ConnectionMethod {
         static SecureOk read(MethodReader in) {
-            byte[] response = in.longString();
-            return new SecureOk(response);
+            return new SecureOk(in.longString());
         }
 
         @Override
@@ -84,10 +73,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Server: proposes the connection limits. */
     record Tune(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static Tune read(MethodReader in) {
-            int maxChannel = in.shortInt();
-            int maxFrame = in.longInt();
-            int heartbeat = in.shortInt();
-            return new Tune(maxChannel, maxFrame, heartbeat);
+            return new Tune(in.shortInt(), in.longInt(), in.shortInt());
         }
 
         @Override
@@ -101,10 +87,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Client: selects the connection limits. */
     record TuneOk(int channelMax, int frameMax, int heartbeat) implements ConnectionMethod {
         static TuneOk read(MethodReader in) {
-            int maxChannel = in.shortInt();
-            int maxFrame = in.longInt();
-            int heartbeat = in.shortInt();
-            return new TuneOk(maxChannel, maxFrame, heartbeat);
+            return new TuneOk(in.shortInt(), in.longInt(), in.shortInt());
         }
 
         @Override
@@ -148,11 +131,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Client or server: closes the connection. */
     record Close(int replyCode, String replyText, int failedClassId, int failedMethodId) implements ConnectionMethod {
         static Close read(MethodReader in) {
-            int replyCode = in.shortInt();
-            String replyText = in.shortString();
-            int failedClassId = in.shortInt();
-            int failedMethodId = in.shortInt();
-            return new Close(replyCode, replyText, failedClassId, failedMethodId);
+            return new Close(in.shortInt(), in.shortString(), in.shortInt(), in.shortInt());
         }
 
         @Override
@@ -170,8 +149,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Server: an alarm blocks the connection. */
     record Blocked(String reason) implements ConnectionMethod {
         static Blocked read(MethodReader in) {
-            String reason = in.shortString();
-            return new Blocked(reason);
+            return new Blocked(in.shortString());
         }
 
         @Override
@@ -186,9 +164,7 @@ public sealed interface ConnectionMethod extends Method {
     /** Client: renews its credentials. */
     record UpdateSecret(byte[] newSecret, String reason) implements ConnectionMethod {
         static UpdateSecret read(MethodReader in) {
-            byte[] newSecret = in.longString();
-            String reason = in.shortString();
-            return new UpdateSecret(newSecret, reason);
+            return new UpdateSecret(in.longString(), in.shortString());
         }
 
         @Override

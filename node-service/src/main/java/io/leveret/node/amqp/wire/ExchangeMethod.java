@@ -21,19 +21,8 @@ public sealed interface ExchangeMethod extends Method {
             implements ExchangeMethod {
         static Declare read(MethodReader in) {
             in.shortInt();
-            String exchange = in.shortString();
-            String type = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
             return new Declare(
-                    exchange,
-                    type,
-                    (bits & 1) != 0,
-                    (bits & 2) != 0,
-                    (bits & 4) != 0,
-                    (bits & 8) != 0,
-                    (bits & 16) != 0,
-                    arguments);
+                    in.shortString(), in.shortString(), in.bit(), in.bit(), in.bit(), in.bit(), in.bit(), in.table());
         }
 
         @Override
@@ -53,9 +42,7 @@ public sealed interface ExchangeMethod extends Method {
     record Delete(String exchange, boolean isIfUnused, boolean isNoWait) implements ExchangeMethod {
         static Delete read(MethodReader in) {
             in.shortInt();
-            String exchange = in.shortString();
-            int bits = in.octet();
-            return new Delete(exchange, (bits & 1) != 0, (bits & 2) != 0);
+            return new Delete(in.shortString(), in.bit(), in.bit());
         }
 
         @Override
@@ -79,12 +66,7 @@ public sealed interface ExchangeMethod extends Method {
             implements ExchangeMethod {
         static Bind read(MethodReader in) {
             in.shortInt();
-            String destination = in.shortString();
-            String source = in.shortString();
-            String routingKey = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Bind(destination, source, routingKey, (bits & 1) != 0, arguments);
+            return new Bind(in.shortString(), in.shortString(), in.shortString(), in.bit(), in.table());
         }
 
         @Override
@@ -111,12 +93,7 @@ public sealed interface ExchangeMethod extends Method {
             implements ExchangeMethod {
         static Unbind read(MethodReader in) {
             in.shortInt();
-            String destination = in.shortString();
-            String source = in.shortString();
-            String routingKey = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Unbind(destination, source, routingKey, (bits & 1) != 0, arguments);
+            return new Unbind(in.shortString(), in.shortString(), in.shortString(), in.bit(), in.table());
         }
 
         @Override

@@ -17,7 +17,7 @@ final class FieldWriter {
         out.writeByte(0);
         int length = ByteBufUtil.writeUtf8(out, text);
         if (length > MAX_SHORT_STRING_BYTES) {
-            throw new IllegalArgumentException("a short string of " + length + " bytes");
+            throw new IllegalArgumentException("short string is too long: " + length + " bytes");
         }
         out.setByte(lengthIndex, length);
     }

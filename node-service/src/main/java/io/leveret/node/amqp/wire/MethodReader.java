@@ -15,6 +15,9 @@ final class MethodReader {
     private final byte[] scratch = new byte[FieldWriter.MAX_SHORT_STRING_BYTES];
     private ByteBuf in;
     private int end;
+    private int bits;
+    /** The mask of the next bit in {@link #bits}, or 0 if the previous field was not a bit. */
+    private int nextBit;
 
     MethodReader(ByteBuf initialBuffer) {
         in = initialBuffer;
@@ -24,10 +27,22 @@ final class MethodReader {
     void start(ByteBuf buffer, int endIndex) {
         in = buffer;
         end = endIndex;
+        nextBit = 0;
     }
 
     boolean isAtEnd() {
         return in.readerIndex() == end;
+    }
+
+    /** Reads a bit field. Consecutive bits share one octet; no method has more than eight. */
+    boolean bit() {
+        if (nextBit == 0) {
+            bits = octet();
+            nextBit = 1;
+        }
+        boolean isSet = (bits & nextBit) != 0;
+        nextBit <<= 1;
+        return isSet;
     }
 
     int octet() {
@@ -111,6 +126,7 @@ final class MethodReader {
         if (end - in.readerIndex() < bytes) {
             throw TruncatedException.INSTANCE;
         }
+        nextBit = 0;
         return in;
     }
 

@@ -20,17 +20,7 @@ public sealed interface QueueMethod extends Method {
             implements QueueMethod {
         static Declare read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Declare(
-                    queue,
-                    (bits & 1) != 0,
-                    (bits & 2) != 0,
-                    (bits & 4) != 0,
-                    (bits & 8) != 0,
-                    (bits & 16) != 0,
-                    arguments);
+            return new Declare(in.shortString(), in.bit(), in.bit(), in.bit(), in.bit(), in.bit(), in.table());
         }
 
         @Override
@@ -45,10 +35,7 @@ public sealed interface QueueMethod extends Method {
     /** Server: the queue exists. */
     record DeclareOk(String queue, int messageCount, int consumerCount) implements QueueMethod {
         static DeclareOk read(MethodReader in) {
-            String queue = in.shortString();
-            int messageCount = in.longInt();
-            int consumerCount = in.longInt();
-            return new DeclareOk(queue, messageCount, consumerCount);
+            return new DeclareOk(in.shortString(), in.longInt(), in.longInt());
         }
 
         @Override
@@ -65,12 +52,7 @@ public sealed interface QueueMethod extends Method {
             implements QueueMethod {
         static Bind read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            String exchange = in.shortString();
-            String routingKey = in.shortString();
-            int bits = in.octet();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Bind(queue, exchange, routingKey, (bits & 1) != 0, arguments);
+            return new Bind(in.shortString(), in.shortString(), in.shortString(), in.bit(), in.table());
         }
 
         @Override
@@ -91,9 +73,7 @@ public sealed interface QueueMethod extends Method {
     record Purge(String queue, boolean isNoWait) implements QueueMethod {
         static Purge read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            int bits = in.octet();
-            return new Purge(queue, (bits & 1) != 0);
+            return new Purge(in.shortString(), in.bit());
         }
 
         @Override
@@ -107,8 +87,7 @@ public sealed interface QueueMethod extends Method {
     /** Server: reports the number of purged messages. */
     record PurgeOk(int messageCount) implements QueueMethod {
         static PurgeOk read(MethodReader in) {
-            int messageCount = in.longInt();
-            return new PurgeOk(messageCount);
+            return new PurgeOk(in.longInt());
         }
 
         @Override
@@ -121,9 +100,7 @@ public sealed interface QueueMethod extends Method {
     record Delete(String queue, boolean isIfUnused, boolean isIfEmpty, boolean isNoWait) implements QueueMethod {
         static Delete read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            int bits = in.octet();
-            return new Delete(queue, (bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0);
+            return new Delete(in.shortString(), in.bit(), in.bit(), in.bit());
         }
 
         @Override
@@ -137,8 +114,7 @@ public sealed interface QueueMethod extends Method {
     /** Server: reports the number of messages that were deleted with the queue. */
     record DeleteOk(int messageCount) implements QueueMethod {
         static DeleteOk read(MethodReader in) {
-            int messageCount = in.longInt();
-            return new DeleteOk(messageCount);
+            return new DeleteOk(in.longInt());
         }
 
         @Override
@@ -152,11 +128,7 @@ public sealed interface QueueMethod extends Method {
             implements QueueMethod {
         static Unbind read(MethodReader in) {
             in.shortInt();
-            String queue = in.shortString();
-            String exchange = in.shortString();
-            String routingKey = in.shortString();
-            Map<String, @Nullable Object> arguments = in.table();
-            return new Unbind(queue, exchange, routingKey, arguments);
+            return new Unbind(in.shortString(), in.shortString(), in.shortString(), in.table());
         }
 
         @Override

@@ -26,7 +26,7 @@ public record ReplicationMethod(boolean isLast, byte[] bytes) implements Method 
     }
 
     static ReplicationMethod read(MethodReader in) {
-        return new ReplicationMethod((in.octet() & 1) != 0, in.longString());
+        return new ReplicationMethod(in.bit(), in.longString());
     }
 
     @Override
