@@ -123,7 +123,7 @@ public final class ClientServer implements AutoCloseable {
         for (ClientProtocol protocol : protocols) {
             if (Networks.ALL.equals(protocol.proxies())) {
                 LOG.warn(
-                        "the PROXY protocol is on, and whoever reaches the {} ports can claim any client address. List your proxies in LEVERET_TRUSTED_PROXIES",
+                        "the PROXY protocol is enabled, so anyone who can reach the {} ports can claim any client address. List your proxies in LEVERET_TRUSTED_PROXIES",
                         protocol.names().logName());
             }
             for (InetSocketAddress address : protocol.addresses()) {

@@ -92,7 +92,7 @@ final class QueueHeaders {
             byte[] hash = MessageDigest.getInstance("MD5").digest(term.toByteArray());
             return NAME_PREFIX + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no MD5", e);
+            throw new IllegalStateException("MD5 is not available", e);
         }
     }
 }

@@ -64,7 +64,7 @@ final class Subscriptions {
     }
 
     StompSubscription get(String tag) {
-        return Objects.requireNonNull(byTag.get(tag), "a consumer without a subscription")
+        return Objects.requireNonNull(byTag.get(tag), "the consumer has no subscription")
                 .subscription();
     }
 

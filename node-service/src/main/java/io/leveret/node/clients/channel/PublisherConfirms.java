@@ -93,7 +93,7 @@ final class PublisherConfirms {
     /** Records the result from one queue. */
     void onResult(long number, boolean isConfirmed) {
         if (number < firstNumber || number >= nextNumber || pendingResults[slot(number)] == 0) {
-            throw new IllegalStateException("publish " + number + " has all its answers");
+            throw new IllegalStateException("publish " + number + " has no pending confirms");
         }
         int slot = slot(number);
         if (!isConfirmed) {
