@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates a client, admits it to a vhost within the limits, and registers its connection. Used on the
- * connection's event loop.
+ * Authenticates a client, admits it to a vhost within the limits, and closes its connection when its token expires.
+ * Used on the connection's event loop.
  */
 public final class ClientLogin {
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cntrl}");
@@ -40,9 +40,9 @@ public final class ClientLogin {
     private final ClientServer server;
     private final BrokerServices services;
     private final ConnectionRegistry registry;
-    private final Endpoints endpoints;
     private final SerialExecutor executor;
-    private final LoginCallback callback;
+    private final Client client;
+    private final InetAddress clientAddress;
     private AdmissionController.@Nullable Permit permit;
     private @Nullable PermissionChecker permissionChecker;
     private final LoginDelay loginDelay;
@@ -58,8 +58,8 @@ public final class ClientLogin {
         INTERNAL_ERROR
     }
 
-    /** Callbacks to the protocol's handshake. */
-    public interface LoginCallback {
+    /** The connection that is logging in. */
+    public interface Client extends OpenConnection {
         /** Whether the connection is still waiting to be admitted. */
         boolean isAwaitingAdmission();
 
@@ -68,15 +68,14 @@ public final class ClientLogin {
         void onLoginError(Throwable failure);
     }
 
-    public ClientLogin(ClientServer server, Endpoints endpoints, SerialExecutor executor, LoginCallback callback) {
+    ClientLogin(ClientServer server, Client client) {
         this.server = server;
         this.services = server.services();
         this.registry = server.connections();
-        this.endpoints = endpoints;
-        this.executor = executor;
-        this.callback = callback;
-        this.loginDelay =
-                new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, server.clock());
+        this.executor = client.executor();
+        this.client = client;
+        this.clientAddress = client.endpoints().remote().getAddress();
+        this.loginDelay = new LoginDelay(services.authenticator(), clientAddress, executor, server.clock());
     }
 
     /** Prepares client-supplied text for the log: truncates it, and replaces control characters with spaces. */
@@ -92,16 +91,16 @@ public final class ClientLogin {
      */
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
         Authenticator authenticator = services.authenticator();
-        InetAddress clientAddress = endpoints.remote().getAddress();
         await(
                 authenticator.logIn(user, password, clientAddress),
                 login -> {
                     String name = login == null ? user : login.user().value();
                     authenticator
                             .attempts()
-                            .recordAttempt(endpoints.protocol().metricLabel(), clientAddress, name, login != null);
+                            .recordAttempt(
+                                    client.endpoints().protocol().metricLabel(), clientAddress, name, login != null);
                     String error = login == null ? "user '" + sanitizeForLog(user) + "' - invalid credentials" : null;
-                    registry.events().onLogin(endpoints, mechanism, sanitizeForLog(name), error);
+                    registry.events().onLogin(client.endpoints(), mechanism, sanitizeForLog(name), error);
                     onResult.accept(login);
                 },
                 failure -> onLoginCheckFailed(user, failure));
@@ -110,23 +109,22 @@ public final class ClientLogin {
     /** Records a failed login that has no user name. */
     public void recordFailureWithoutUser() {
         services.authenticator()
-                .recordAnonymousFailure(
-                        endpoints.protocol().metricLabel(), endpoints.remote().getAddress());
+                .recordAnonymousFailure(client.endpoints().protocol().metricLabel(), clientAddress);
     }
 
     private void onLoginCheckFailed(String user, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         String refusal = registry.refusalReason();
         if (refusal != null) {
-            callback.refuse(RejectionReason.NODE_CLOSED, refusal);
+            client.refuse(RejectionReason.NODE_CLOSED, refusal);
         } else if (cause instanceof BackendUnavailableException) {
             // Delay only after earlier failures, such as guesses at an internal user's password.
-            Runnable respond = () -> callback.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            Runnable respond = () -> client.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
             loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
-            callback.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            client.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
         } else {
-            callback.onLoginError(failure);
+            client.onLoginError(failure);
         }
     }
 
@@ -135,7 +133,7 @@ public final class ClientLogin {
             Login login, String vhostName, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
         String refusal = registry.refusalReason();
         if (refusal != null) {
-            callback.refuse(RejectionReason.NODE_CLOSED, refusal);
+            client.refuse(RejectionReason.NODE_CLOSED, refusal);
             return;
         }
         await(
@@ -144,7 +142,7 @@ public final class ClientLogin {
                         : services.vhosts().lookUp(new VhostName(vhostName)),
                 vhost -> {
                     if (vhost == null) {
-                        callback.refuse(RejectionReason.NOT_ALLOWED, "vhost " + vhostName + " not found");
+                        client.refuse(RejectionReason.NOT_ALLOWED, "vhost " + vhostName + " not found");
                         return;
                     }
                     PermissionChecker checker = services.authenticator().checkerFor(login);
@@ -159,7 +157,7 @@ public final class ClientLogin {
                         await(vhost.catchUp(), ignored -> check.run(), failure -> check.run());
                     }
                 },
-                failure -> callback.refuse(
+                failure -> client.refuse(
                         RejectionReason.INTERNAL_ERROR, "vhost " + vhostName + " could not be looked up"));
     }
 
@@ -167,10 +165,10 @@ public final class ClientLogin {
         try {
             checker.checkVhostAccess(vhost.name());
         } catch (AuthorizationPendingException pending) {
-            await(pending.completion(), ignored -> checkAccess(checker, vhost, onResult), callback::onLoginError);
+            await(pending.completion(), ignored -> checkAccess(checker, vhost, onResult), client::onLoginError);
             return;
         } catch (AccessRefusedException e) {
-            callback.refuse(
+            client.refuse(
                     e.outage() == null ? RejectionReason.NOT_ALLOWED : RejectionReason.OVERLOADED,
                     String.valueOf(e.getMessage()));
             return;
@@ -187,32 +185,31 @@ public final class ClientLogin {
                     if (refusal == null) {
                         onResult.accept(vhost);
                     } else {
-                        callback.refuse(RejectionReason.NOT_ALLOWED, refusal);
+                        client.refuse(RejectionReason.NOT_ALLOWED, refusal);
                     }
                 },
-                callback::onLoginError);
+                client::onLoginError);
     }
 
     private <T extends @Nullable Object> void await(
             CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onFailure) {
         stage.whenComplete((value, failure) -> executor.run(() -> {
-            if (callback.isAwaitingAdmission() && failure == null) {
+            if (client.isAwaitingAdmission() && failure == null) {
                 onResult.accept(value);
-            } else if (callback.isAwaitingAdmission()) {
+            } else if (client.isAwaitingAdmission()) {
                 onFailure.accept(failure);
             }
         }));
     }
 
     /** Creates the context shared by the connection's channels. The client must have been admitted. */
-    public ConnectionContext createContext(
-            Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate readingGate) {
+    ConnectionContext createContext(Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate readingGate) {
         return new ConnectionContext(
-                endpoints.name(),
+                client.name(),
                 server.nextOwnerId(),
                 login,
                 vhost.asUser(login.user().value()),
-                Objects.requireNonNull(permissionChecker, "a context without having entered"),
+                Objects.requireNonNull(permissionChecker, "the client has not been admitted"),
                 executor,
                 server.clock(),
                 sendBuffer,
@@ -223,25 +220,24 @@ public final class ClientLogin {
                 registry.events());
     }
 
-    /** Registers an opened connection, and schedules its closure for when its token expires. */
-    public void onOpened(OpenConnection connection, ConnectionContext context) {
+    /** Schedules the closure of a registered connection for when its token expires, and rechecks its access. */
+    void onOpened(ConnectionContext context) {
         UserName user = context.login().user();
         VhostName vhost = context.vhost().name();
-        registry.register(connection);
-        scheduleCloseAtExpiry(connection, context.login());
+        scheduleCloseAtExpiry(context.login());
         if (context.login().hasInternalPermissions() && !services.permissions().hasVhostAccess(user, vhost)) {
             // Access was revoked after it was checked, but before the registry could close this connection.
-            connection.forceClose("access of user '" + user + "' to vhost '" + vhost + "' was withdrawn");
+            client.forceClose("access of user '" + user + "' to vhost '" + vhost + "' was revoked");
         }
     }
 
-    private void scheduleCloseAtExpiry(OpenConnection connection, Login login) {
+    private void scheduleCloseAtExpiry(Login login) {
         expiryTimer.cancel();
         if (login.expires() && !isReleased) {
             long expiresAt = login.account().expiresAtMillis();
             long millis = Math.min(expiresAt - server.clock().currentTimeMillis(), MAX_EXPIRY_MILLIS);
             expiryTimer = executor.schedule(
-                    () -> connection.forceClose(
+                    () -> client.forceClose(
                             "the token of user '" + login.user() + "' expired at " + Instant.ofEpochMilli(expiresAt)
                                     + ". Reconnect with a new token, or in AMQP renew it with update-secret"),
                     services.authenticator().expiryGrace().plusMillis(millis).toNanos());
@@ -254,31 +250,25 @@ public final class ClientLogin {
      * @param onResult receives the reason for a refusal, or null on success
      * @param onCheckFailed receives the reason if the token could not be checked
      */
-    public void updateSecret(
-            OpenConnection connection,
-            ConnectionContext context,
-            byte[] secret,
-            Consumer<@Nullable String> onResult,
-            Consumer<String> onCheckFailed) {
-        Login currentLogin = context.login();
+    public void updateSecret(byte[] secret, Consumer<@Nullable String> onResult, Consumer<String> onCheckFailed) {
+        Login currentLogin = client.context().login();
         if (!currentLogin.link().usesTokens()) {
             onResult.accept(null);
             return;
         }
-        LoginChain.Attempt attempt =
-                new LoginChain.Attempt("", secret, endpoints.remote().getAddress());
+        LoginChain.Attempt attempt = new LoginChain.Attempt("", secret, clientAddress);
         services.authenticator()
                 .logIn(attempt, currentLogin.link()::equals)
                 .whenComplete((login, failure) -> executor.run(() -> {
                     if (failure == null) {
-                        onResult.accept(renew(connection, context, login));
+                        onResult.accept(renew(client.context(), login));
                     } else {
                         onCheckFailed.accept(Causes.describe(failure));
                     }
                 }));
     }
 
-    private @Nullable String renew(OpenConnection connection, ConnectionContext context, @Nullable Login login) {
+    private @Nullable String renew(ConnectionContext context, @Nullable Login login) {
         if (login == null) {
             return "the new token was refused. For details see the broker logfile";
         } else if (!login.user().equals(context.login().user())) {
@@ -290,7 +280,7 @@ public final class ClientLogin {
             return "the new token gives no access to vhost '" + accessCheck.vhost() + "'";
         }
         context.permissionChecker().renew(services.authenticator().checkerFor(login));
-        scheduleCloseAtExpiry(connection, login);
+        scheduleCloseAtExpiry(login);
         return null;
     }
 
@@ -302,11 +292,5 @@ public final class ClientLogin {
         if (permit != null) {
             permit.release();
         }
-    }
-
-    /** Unregisters a connection whose socket has closed, and deletes its exclusive queues. */
-    public void onClosed(OpenConnection connection, ConnectionContext context) {
-        registry.unregister(connection);
-        context.vhost().deleteExclusiveQueues(context.owner());
     }
 }

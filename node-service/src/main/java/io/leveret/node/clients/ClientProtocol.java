@@ -2,7 +2,6 @@ package io.leveret.node.clients;
 
 import io.leveret.model.Networks;
 import io.leveret.node.runtime.SerialExecutor;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import java.net.InetSocketAddress;
@@ -18,29 +17,6 @@ public interface ClientProtocol {
      * @param metricLabel the label value in the login metrics
      */
     record DisplayNames(String logName, String listingName, String eventName, String metricLabel) {}
-
-    /** The protocol handler for one socket. Used on the socket's event loop. */
-    interface Connection {
-        /** Handles the complete frames in the buffer, and leaves an incomplete one in it. */
-        void onBytesReceived(ByteBuf in, int newBytes);
-
-        /** Called when the socket becomes writable again. */
-        void onWritable();
-
-        /** Reports an unexpected error to the client, and closes the connection. */
-        void closeWithInternalError();
-
-        /**
-         * Returns the {@link DrainTimeout} for processing already received data after the socket has closed, or 0 if
-         * there is none. The buffered bytes are replayed when the connection's {@link ReadingGate} resumes.
-         */
-        long drainTimeoutNanos(boolean hasBufferedBytes);
-
-        ReadingGate readingGate();
-
-        /** Called once, when the socket is closed and its bytes have been processed or discarded. */
-        void onDisconnected();
-    }
 
     DisplayNames names();
 
@@ -64,5 +40,5 @@ public interface ClientProtocol {
     default void addHandlers(ChannelPipeline pipeline) {}
 
     /** Starts a connection, after its PROXY header and TLS handshake. */
-    Connection open(Channel socket, SerialExecutor executor, ClientServer server);
+    ClientConnection open(Channel socket, SerialExecutor executor, ClientServer server);
 }

@@ -207,7 +207,7 @@ public final class ConnectionRegistry {
     public void closeWithoutCancelNotify(String reason) {
         for (OpenConnection connection : openConnections) {
             connection.executor().run(() -> {
-                if (connection.context() != null && !connection.supportsCancelNotify()) {
+                if (!connection.supportsCancelNotify()) {
                     connection.forceClose(reason);
                 }
             });

@@ -46,7 +46,7 @@ public record ConnectionStatistics(
      * @param state the reason why it holds or is waiting for that memory
      */
     public record PublishMemoryUsage(long memoryBytes, String state) {
-        public static PublishMemoryUsage of(ReadingGate readingGate, IncomingBodies bodies) {
+        static PublishMemoryUsage of(ReadingGate readingGate, IncomingBodies bodies) {
             PublishWindow window = readingGate.window();
             String state;
             if (readingGate.isWaitingForMemory()) {
@@ -62,16 +62,6 @@ public record ConnectionStatistics(
         }
     }
 
-    /** The counters and state that the connection itself maintains. */
-    public record ConnectionCounters(
-            long connectedAtMillis,
-            String state,
-            int channels,
-            long receivedBytes,
-            long receivedFrames,
-            long sentFrames,
-            PublishMemoryUsage memoryUsage) {}
-
     /** The parameters that the client sent or negotiated during the handshake. */
     public record NegotiatedParameters(
             String mechanism,
@@ -79,38 +69,4 @@ public record ConnectionStatistics(
             int channelMax,
             int maxFrameBytes,
             int heartbeatSeconds) {}
-
-    public static ConnectionStatistics of(
-            Endpoints endpoints,
-            @Nullable ConnectionContext context,
-            NegotiatedParameters negotiated,
-            ConnectionCounters counters,
-            SendBuffer sendBuffer) {
-        Map<String, @Nullable Object> properties = negotiated.clientProperties();
-        return new ConnectionStatistics(
-                endpoints.name(),
-                endpoints.protocol().listingName(),
-                context == null ? "" : context.vhost().name().value(),
-                context == null ? "" : context.login().user().value(),
-                endpoints.remote().getAddress().getHostAddress(),
-                endpoints.remote().getPort(),
-                endpoints.local().getAddress().getHostAddress(),
-                endpoints.local().getPort(),
-                endpoints.tls(),
-                negotiated.mechanism(),
-                properties,
-                properties.get("connection_name") instanceof String text ? text : null,
-                negotiated.channelMax(),
-                negotiated.maxFrameBytes(),
-                negotiated.heartbeatSeconds(),
-                counters.connectedAtMillis,
-                counters.state,
-                counters.channels,
-                counters.receivedBytes,
-                counters.receivedFrames,
-                sendBuffer.sentBytes(),
-                counters.sentFrames,
-                sendBuffer.pendingBytes(),
-                counters.memoryUsage);
-    }
 }

@@ -7,7 +7,7 @@ import io.leveret.node.runtime.Cancellable;
  * connection is publishing, or is waiting for memory or its window; responses and publish deadlines end such waits.
  * Used on the connection's event loop.
  */
-public final class DrainTimeout implements Cancellable {
+final class DrainTimeout implements Cancellable {
     private final ReadingGate readingGate;
     private final Runnable onTimeout;
     private final long timeoutNanos;
@@ -15,7 +15,7 @@ public final class DrainTimeout implements Cancellable {
     private Cancellable timer;
 
     /** Starts the timer. */
-    public DrainTimeout(ReadingGate readingGate, Runnable onTimeout, long timeoutNanos) {
+    DrainTimeout(ReadingGate readingGate, Runnable onTimeout, long timeoutNanos) {
         this.readingGate = readingGate;
         this.onTimeout = onTimeout;
         this.timeoutNanos = timeoutNanos;

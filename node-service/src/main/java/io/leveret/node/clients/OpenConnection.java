@@ -4,7 +4,6 @@ import io.leveret.model.VhostName;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** The interface through which the {@link ConnectionRegistry} lists, blocks and closes a client connection. */
 public interface OpenConnection {
@@ -19,30 +18,28 @@ public interface OpenConnection {
     /** Returns the addresses of the client and the node. May be called from any thread. */
     Endpoints endpoints();
 
-    /** Returns the context, or null until the client has opened a vhost. May be called from any thread. */
-    @Nullable
+    /** Returns the state that the connection's channels share. May be called from any thread. */
     ConnectionContext context();
 
     /** Returns the name of the logged-in user. May be called from any thread. */
     default String user() {
-        ConnectionContext connectionContext = context();
-        return connectionContext == null ? "" : connectionContext.login().user().value();
+        return context().login().user().value();
     }
 
     /** Returns the id under which the connection owns exclusive queues. May be called from any thread. */
     default String owner() {
-        ConnectionContext connectionContext = context();
-        return connectionContext == null ? "" : connectionContext.owner();
+        return context().owner();
     }
 
     /** Whether the client has opened the given vhost. May be called from any thread. */
     default boolean isInVhost(VhostName vhost) {
-        ConnectionContext connectionContext = context();
-        return connectionContext != null && connectionContext.vhost().name().equals(vhost);
+        return context().vhost().name().equals(vhost);
     }
 
     /** Whether the connection is another cluster's replication link. */
-    boolean isReplicating();
+    default boolean isReplicating() {
+        return false;
+    }
 
     /** Whether the client is notified when the node cancels one of its consumers. Called on the event loop. */
     default boolean supportsCancelNotify() {

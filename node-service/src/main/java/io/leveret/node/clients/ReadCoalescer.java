@@ -7,14 +7,14 @@ import io.leveret.node.runtime.SerialExecutor;
  * Applies the pauses that {@link ReadCoalescingPolicy} decides on. A pause ends early when something such as a confirm
  * is sent to the client, which may have been waiting for it. Used on the connection's event loop.
  */
-public final class ReadCoalescer {
+final class ReadCoalescer {
     private final ReadingGate readingGate;
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final ReadCoalescingPolicy policy;
     private long lastPublishCount;
 
-    public ReadCoalescer(ReadingGate readingGate, SerialExecutor executor, NodeClock clock) {
+    ReadCoalescer(ReadingGate readingGate, SerialExecutor executor, NodeClock clock) {
         this.readingGate = readingGate;
         this.executor = executor;
         this.clock = clock;
@@ -22,7 +22,7 @@ public final class ReadCoalescer {
     }
 
     /** Called after the frames from a read of this size have been handled. */
-    public void afterRead(int bytes) {
+    void afterRead(int bytes) {
         if (bytes > 0 && readingGate.publishCount() != lastPublishCount) {
             lastPublishCount = readingGate.publishCount();
             if (policy.recordRead(clock.nanoTime(), lastPublishCount, bytes)) {

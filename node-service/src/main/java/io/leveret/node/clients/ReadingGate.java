@@ -43,7 +43,7 @@ public final class ReadingGate {
     private long publishCount;
     private @Nullable Cancellable pauseTimer;
 
-    public ReadingGate(Channel socket, PublishWindow window) {
+    ReadingGate(Channel socket, PublishWindow window) {
         this.socket = socket;
         this.window = window;
     }
@@ -129,7 +129,7 @@ public final class ReadingGate {
     }
 
     /** Whether a pause is holding back a publish, or the bytes left in the buffer. */
-    public boolean hasPausedInput(boolean hasBufferedBytes) {
+    boolean hasPausedInput(boolean hasBufferedBytes) {
         boolean isReplayDue = isWindowClosed || scheduledResumes > (isReplaying ? 1 : 0);
         return hasWaitingPublish() || (!isClosing && hasBufferedBytes && isReplayDue);
     }
@@ -209,7 +209,7 @@ public final class ReadingGate {
      *
      * @param hasAlarm whether there is an alarm, which blocks the connection at its next publish
      */
-    public String listingState(boolean hasAlarm) {
+    String listingState(boolean hasAlarm) {
         if (isBlocked) {
             return "blocked";
         } else if (hasAlarm) {

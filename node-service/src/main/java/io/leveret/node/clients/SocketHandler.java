@@ -33,11 +33,11 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     /** An attribute rather than a pipeline event, because the pipeline is torn down when the socket closes. */
     private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
-    private final Function<SerialExecutor, ClientProtocol.Connection> connectionFactory;
+    private final Function<SerialExecutor, ClientConnection> connectionFactory;
     private final EventLoops loops;
     private final FaultHandler faultHandler;
 
-    private ClientProtocol.@Nullable Connection connection;
+    private @Nullable ClientConnection connection;
 
     @Nullable
     private ByteBuf unconsumed;
@@ -46,9 +46,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Cancellable drainTimeout;
 
     SocketHandler(
-            Function<SerialExecutor, ClientProtocol.Connection> connectionFactory,
-            EventLoops loops,
-            FaultHandler faultHandler) {
+            Function<SerialExecutor, ClientConnection> connectionFactory, EventLoops loops, FaultHandler faultHandler) {
         this.connectionFactory = connectionFactory;
         this.loops = loops;
         this.faultHandler = faultHandler;
@@ -86,7 +84,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
-        ClientProtocol.Connection current = connection;
+        ClientConnection current = connection;
         if (current == null) {
             in.release();
             return;
@@ -103,7 +101,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         } else {
             cumulation.release();
         }
-        if (drainTimeout != null && current.drainTimeoutNanos(unconsumed != null) == 0) {
+        if (drainTimeout != null && !current.hasPausedInput(unconsumed != null)) {
             drainTimeout.cancel();
             disconnect();
         }
@@ -111,9 +109,8 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        long drainNanos = connection == null ? 0 : connection.drainTimeoutNanos(unconsumed != null);
-        if (connection != null && drainNanos > 0) {
-            drainTimeout = new DrainTimeout(connection.readingGate(), () -> onDrainTimeout(ctx.channel()), drainNanos);
+        if (connection != null && connection.hasPausedInput(unconsumed != null)) {
+            drainTimeout = connection.newDrainTimeout(() -> onDrainTimeout(ctx.channel()));
         } else {
             disconnect();
         }
@@ -128,14 +125,14 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void disconnect() {
-        ClientProtocol.Connection current = connection;
+        ClientConnection current = connection;
         connection = null;
         if (unconsumed != null) {
             unconsumed.release();
             unconsumed = null;
         }
         if (current != null) {
-            current.onDisconnected();
+            current.onSocketClosed();
         }
     }
 
@@ -158,7 +155,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("IllegalCatch") // a failure while closing a broken connection must not go unnoticed
     private void onUnexpectedError(Channel socket, Throwable cause) {
-        ClientProtocol.Connection current = connection;
+        ClientConnection current = connection;
         if (current == null || (cause instanceof VirtualMachineError && !(cause instanceof StackOverflowError))) {
             faultHandler.onFatalError("failed to close a client connection", cause);
             return;

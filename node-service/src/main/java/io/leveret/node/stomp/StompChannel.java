@@ -40,7 +40,6 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private final String id;
     private final ChannelCommands commands;
     private final OpenChannel channel;
-    private final PublisherBlocker publisherBlock;
     private final Receipts receipts = new Receipts(this);
     private final Transactions transactions;
     private final Subscriptions subscriptions;
@@ -64,7 +63,9 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         boolean isDisconnected();
 
         /** Whether the connection has closed, and its exclusive queues are being deleted. Thread-safe. */
-        boolean isConnectionClosed();
+        boolean isClosed();
+
+        PublisherBlocker publisherBlocker();
 
         /** Called when the client has sent DISCONNECT, and all its SENDs are confirmed. */
         void onDisconnectFrame(@Nullable String receipt);
@@ -87,14 +88,20 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         this.host = host;
         id = context.vhost().generateName("session");
         commands = new ChannelCommands(context, this, StompException.class);
-        channel = new OpenChannel(this, context, registry, host::isConnectionClosed);
+        channel = new OpenChannel(this, context, registry, host::isClosed);
         channel.publisher().enableConfirms();
-        publisherBlock = new PublisherBlocker(registry, context, reason -> {});
         transactions = new Transactions(this, context.window());
         SharedQueues sharedQueues = new SharedQueues(context, channel.queues());
         subscriptions = new Subscriptions(this, context, config, out, channel, sharedQueues, transactions);
         sendHandler = new SendFrameHandler(
-                this, config, channel.publisher(), publisherBlock, sharedQueues, subscriptions, transactions, receipts);
+                this,
+                config,
+                channel.publisher(),
+                host.publisherBlocker(),
+                sharedQueues,
+                subscriptions,
+                transactions,
+                receipts);
         lastUsedMillis = context.clock().currentTimeMillis();
     }
 
@@ -306,10 +313,6 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     @Override
     public boolean isOpen() {
         return commands.isOpen();
-    }
-
-    void unblock() {
-        publisherBlock.onAlarmCleared();
     }
 
     void onWritable() {

@@ -1,58 +1,38 @@
 package io.leveret.node.stomp;
 
+import io.leveret.model.ShortString;
 import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientLogin;
-import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionStatistics;
-import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.HeartbeatTimer;
-import io.leveret.node.clients.IncomingBodies;
-import io.leveret.node.clients.OpenConnection;
-import io.leveret.node.clients.PublishWindow;
-import io.leveret.node.clients.ReadCoalescer;
-import io.leveret.node.clients.ReadingGate;
-import io.leveret.node.clients.SendBuffer;
-import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.MessagePool;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One STOMP client connection. Used on the event loop of its socket.
  *
  * <p>Unlike in AMQP, a client may send frames without waiting for any response, and then close its socket. The
- * connection therefore outlives its socket until all received frames are processed, or its {@link DrainTimeout}
- * expires.
+ * connection therefore outlives its socket until all received frames are processed, or its drain timeout expires.
  *
- * <p>Bound: at most {@link #MAX_PRE_LOGIN_BYTES} are decoded before login. After that, the {@link ReadingGate} bounds
+ * <p>Bound: at most {@link #MAX_PRE_LOGIN_BYTES} are decoded before login. After that, the {@code ReadingGate} bounds
  * the input.
  */
-final class StompConnection
-        implements ClientProtocol.Connection,
-                OpenConnection,
-                FrameDecoder.Listener,
-                StompLogin.Host,
-                StompChannel.Host,
-                WebSocketHandler.Client {
-
-    private static final Logger LOG = LoggerFactory.getLogger(StompConnection.class);
+final class StompConnection extends ClientConnection
+        implements FrameDecoder.Listener, StompChannel.Host, WebSocketHandler.Client {
 
     /** Small enough that no body received before login needs memory from the pool. */
     private static final int MAX_PRE_LOGIN_BYTES =
@@ -61,38 +41,24 @@ final class StompConnection
     private static final long DRAIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Frame IMPLICIT_CONNECT = new Frame("", Map.of(), new byte[0], 0);
+    private static final String BAD_CONNECT = "Bad CONNECT";
+    private static final Map<String, @Nullable Object> CLIENT_PROPERTIES = Map.of("product", "STOMP client");
 
-    private final Channel socket;
     private final Transport transport;
     private final StompConfig config;
-    private final ClientServer server;
-    private final SerialExecutor executor;
-    private final PublishWindow window;
-    private final ReadingGate readingGate;
-    private final IncomingBodies bodies;
-    private final ReadCoalescer pauses;
-    private final SendBuffer buffer;
     private final FrameOutput out;
     private final FrameDecoder decoder;
     private final int maxBodyBytes;
-    private final List<HeartbeatTimer> heartbeats = new ArrayList<>();
-    private final CompletableFuture<Void> closeFuture = new CompletableFuture<>();
-    private final long connectedAtMillis;
 
     /** Frames that were pipelined after CONNECT, buffered until the login succeeds. */
     private final List<Frame> preLoginFrames = new ArrayList<>();
 
     private State state = State.NEW;
-    private volatile Endpoints endpoints;
+    private String mechanism = "PLAIN";
     private ConnectParameters connectParameters = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
     private boolean shouldSendConnected;
     private int preLoginBytes;
     private boolean isWaitingForLogin;
-    private boolean isDisconnected;
-    private long receivedBytes;
-    private Cancellable timeout;
-    private @Nullable StompLogin login;
-    private @Nullable ConnectionContext context;
     private @Nullable StompChannel channel;
 
     private enum State {
@@ -113,27 +79,17 @@ final class StompConnection
             StompConfig config,
             ClientServer server,
             SerialExecutor executor) {
-        this.socket = socket;
-        this.endpoints = endpoints;
+        super(socket, endpoints, server, executor, transport.name() + " connection", DRAIN_TIMEOUT_NANOS);
         this.transport = transport;
         this.config = config;
-        this.server = server;
-        this.executor = executor;
-        window = new PublishWindow(server.services().memory(), server.services().isCongested(), executor);
-        readingGate = new ReadingGate(socket, window);
-        pauses = new ReadCoalescer(readingGate, executor, server.clock());
-        buffer =
-                new SendBuffer(socket, executor, readingGate, server.services().spool(), this::onWritable, this::abort);
-        out = new FrameOutput(buffer, transport.framing());
+        out = new FrameOutput(sendBuffer, transport.framing());
         maxBodyBytes = Math.min(transport.maxBodyBytes(), server.limits().maxMessageBytes());
-        bodies = new IncomingBodies(window, executor, readingGate);
         decoder = new FrameDecoder(
                 this,
                 bodies::reserve,
                 maxBodyBytes,
                 maxBodyBytes == transport.maxBodyBytes() ? transport.limitName() : "max_message_size");
-        connectedAtMillis = server.clock().currentTimeMillis();
-        timeout = executor.schedule(this::onLoginTimeout, config.loginTimeout().toNanos());
+        setTimeout(this::onLoginTimeout, config.loginTimeout().toNanos());
     }
 
     private void onLoginTimeout() {
@@ -142,8 +98,7 @@ final class StompConnection
     }
 
     @Override
-    public void onBytesReceived(ByteBuf in, int newBytes) {
-        receivedBytes += newBytes;
+    protected void decode(ByteBuf in) {
         if (channel == null) {
             ByteBuf allowed =
                     in.slice(in.readerIndex(), Math.min(in.readableBytes(), MAX_PRE_LOGIN_BYTES - preLoginBytes));
@@ -161,8 +116,6 @@ final class StompConnection
         if (state != State.NEW && state != State.LOGGING_IN) {
             decoder.decode(in);
         }
-        window.syncWithPool();
-        pauses.afterRead(newBytes);
     }
 
     @Override
@@ -213,41 +166,66 @@ final class StompConnection
 
     private void logIn(Frame connectFrame) {
         state = State.LOGGING_IN;
-        endpoints = new Endpoints(
-                endpoints.remote(),
-                endpoints.local(),
-                endpoints.tls(),
-                Transport.names(transport.name(), connectParameters.version()));
-        login = new StompLogin(server, endpoints, executor, this);
-        login.start(connectFrame, transport, config.defaultVhost(), () -> abort("failed to log in"));
+        setProtocolNames(Transport.names(transport.name(), connectParameters.version()));
+        Map<String, String> headers = transport.ignoresLogin() ? Map.of() : connectFrame.headers();
+        StompConfig.Passcode defaults = transport.defaultLogin();
+        String user = headers.getOrDefault("login", defaults == null ? null : defaults.login());
+        String passcode = headers.getOrDefault("passcode", defaults == null ? null : defaults.passcode());
+        String vhost = connectFrame.headers().getOrDefault("host", config.defaultVhost());
+        if (!headers.containsKey("login") && !transport.certificateUser().isEmpty()) {
+            mechanism = "EXTERNAL";
+            authenticate(transport.certificateUser(), null, vhost);
+        } else if (user != null && passcode != null) {
+            authenticate(user, passcode.getBytes(StandardCharsets.UTF_8), vhost);
+        } else {
+            clientLogin.recordFailureWithoutUser();
+            close(StompException.fatal(BAD_CONNECT, "Missing login or passcode header(s)"));
+        }
+    }
+
+    private void authenticate(String user, byte @Nullable [] passcode, String vhostName) {
+        clientLogin.logIn(mechanism, user, passcode, login -> {
+            if (login == null) {
+                StompException refusal = StompException.fatal(
+                        BAD_CONNECT, "Access refused for user '" + ClientLogin.sanitizeForLog(user) + "'");
+                loginDelay.delayLoginFailure(user, 0, () -> close(refusal), () -> abort("failed to log in"));
+            } else {
+                String name = ShortString.fits(vhostName) ? vhostName : "";
+                clientLogin.openVhost(login, name, CLIENT_PROPERTIES, vhost -> onAdmitted(login, vhost));
+            }
+        });
     }
 
     @Override
-    public boolean isLoggingIn() {
+    public boolean isAwaitingAdmission() {
         return state == State.LOGGING_IN;
     }
 
     @Override
-    public void onLoggedIn(Login userLogin, VirtualHost vhost) {
-        timeout.cancel();
+    public void refuse(ClientLogin.RejectionReason kind, String reason) {
+        // Many clients send the server's host name in this header, as the specification suggests.
+        String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
+        close(StompException.fatal(BAD_CONNECT, reason + hint));
+    }
+
+    @Override
+    public void onLoginError(Throwable cause) {
+        close(StompException.of(cause));
+    }
+
+    @Override
+    protected void onOpened(ConnectionContext context) {
         state = State.RUNNING;
-        ClientLogin clientLogin = requireLogin().clientLogin();
-        ConnectionContext connectionContext = clientLogin.createContext(userLogin, vhost, buffer, readingGate);
-        context = connectionContext;
-        StompChannel newChannel =
-                new StompChannel(connectionContext, server.connections(), config, connectParameters, out, this);
-        channel = newChannel;
-        LOG.info(
-                "{} connection {} opened: user '{}', vhost '{}'",
-                transport.name(),
-                name(),
-                userLogin.user(),
-                vhost.name());
-        clientLogin.onOpened(this, connectionContext);
+        channel = new StompChannel(context, registry, config, connectParameters, out, this);
+    }
+
+    private void onAdmitted(Login login, VirtualHost vhost) {
+        open(login, vhost);
+        StompChannel newChannel = Objects.requireNonNull(channel);
         newChannel.open(() -> completeConnect(newChannel.id()));
         preLoginFrames.forEach(newChannel::offer);
         preLoginFrames.clear();
-        if (state == State.RUNNING && isDisconnected) {
+        if (state == State.RUNNING && isDisconnected()) {
             drain(newChannel);
         } else if (isWaitingForLogin) {
             readingGate.onBacklogChanged(false);
@@ -263,29 +241,21 @@ final class StompConnection
                     .add("heart-beat", connectParameters.sendMillis() + "," + connectParameters.receiveMillis())
                     .add("version", connectParameters.version()));
         }
-        startHeartbeat(connectParameters.sendMillis(), out::sendHeartbeat, () -> false);
-        startHeartbeat(connectParameters.receiveMillis(), () -> {}, readingGate::isReading);
-    }
-
-    /** Starts the heartbeat timer for one direction, because each has its own interval. */
-    private void startHeartbeat(long intervalMillis, Runnable send, BooleanSupplier shouldDetectSilence) {
-        if (intervalMillis > 0 && state == State.RUNNING && !isDisconnected) {
-            HeartbeatTimer timer = new HeartbeatTimer(
-                    executor,
-                    send,
-                    () -> new HeartbeatTimer.Traffic(
-                            out.sentFrames(), receivedBytes, shouldDetectSilence.getAsBoolean()),
+        if (isRunning()) {
+            long receiveMillis = connectParameters.receiveMillis();
+            startHeartbeats(TimeUnit.MILLISECONDS.toNanos(connectParameters.sendMillis()), out::sendHeartbeat, null);
+            startHeartbeats(
+                    TimeUnit.MILLISECONDS.toNanos(receiveMillis),
+                    () -> {},
                     () -> close(StompException.fatal(
-                            "Missed heartbeats", "Nothing came for twice " + intervalMillis + " ms.")));
-            heartbeats.add(timer);
-            timer.start(TimeUnit.MILLISECONDS.toNanos(intervalMillis) / 2);
+                            "Missed heartbeats",
+                            "No data was received for two intervals of " + receiveMillis + " ms.")));
         }
     }
 
-    /** Deletes the exclusive queues before sending the RECEIPT, because the client may redeclare them immediately. */
     @Override
     public void onDisconnectFrame(@Nullable String receipt) {
-        LOG.info("{} connection {} closed by its client", transport.name(), name());
+        log.info("{} closed by its client", logName());
         state = State.LEAVING;
         closeChannel();
         Runnable sendReceiptAndClose = () -> {
@@ -294,18 +264,14 @@ final class StompConnection
             }
             close();
         };
-        restartTimer(sendReceiptAndClose, CLOSE_TIMEOUT_NANOS);
-        ConnectionContext connectionContext = Objects.requireNonNull(context, "leaving without having entered");
-        connectionContext
-                .vhost()
-                .deleteExclusiveQueues(connectionContext.owner())
-                .thenRun(() -> executor.run(sendReceiptAndClose));
+        setTimeout(sendReceiptAndClose, CLOSE_TIMEOUT_NANOS);
+        deleteExclusiveQueues(sendReceiptAndClose);
     }
 
     @Override
     public void close(StompException error) {
         if (state != State.CLOSING) {
-            LOG.warn("{} connection {} is closed. {}", transport.name(), name(), error.forLog());
+            log.warn("{} is closed. {}", logName(), error.forLog());
             out.sendError(error);
             close();
         }
@@ -319,50 +285,32 @@ final class StompConnection
         closeChannel();
         out.close();
         readingGate.onClosing();
-        restartTimer(socket::close, CLOSE_TIMEOUT_NANOS);
-        if (isDisconnected) {
+        setTimeout(socket::close, CLOSE_TIMEOUT_NANOS);
+        if (isDisconnected()) {
             finish();
         }
     }
 
     private void closeChannel() {
         decoder.close();
-        heartbeats.forEach(HeartbeatTimer::stop);
-        if (login != null) {
-            login.close();
-        }
+        stopHeartbeats();
+        loginDelay.cancel();
+        clientLogin.release();
         if (channel != null) {
             channel.close();
         }
     }
 
-    private void restartTimer(Runnable task, long delayNanos) {
-        timeout.cancel();
-        timeout = executor.schedule(task, delayNanos);
-    }
-
-    private void abort(String reason) {
-        LOG.warn("{} connection {} {}; closed", transport.name(), name(), reason);
+    @Override
+    protected void abort(String reason) {
         close();
-        socket.close();
+        super.abort(reason);
     }
 
     @Override
-    public long drainTimeoutNanos(boolean hasBufferedBytes) {
-        return readingGate.hasPausedInput(hasBufferedBytes) ? DRAIN_TIMEOUT_NANOS : 0;
-    }
-
-    @Override
-    public ReadingGate readingGate() {
-        return readingGate;
-    }
-
-    @Override
-    public void onDisconnected() {
-        isDisconnected = true;
+    protected void onDisconnected() {
         out.discard();
         decoder.close();
-        heartbeats.forEach(HeartbeatTimer::stop);
         if (state == State.CLOSING) {
             finish();
         } else if (readingGate.isBlocked()) {
@@ -375,39 +323,22 @@ final class StompConnection
     }
 
     private void drain(StompChannel openChannel) {
-        timeout.cancel();
-        timeout = new DrainTimeout(
-                readingGate,
-                () -> abort("was closed by its client, and its last frames did not complete"),
-                DRAIN_TIMEOUT_NANOS);
+        setDrainTimeout(() -> abort("was closed by its client, and its last frames did not complete"));
         openChannel.afterFrames(() -> {
-            LOG.info("{} connection {} closed by its client without DISCONNECT", transport.name(), name());
+            log.info("{} closed by its client without DISCONNECT", logName());
             close();
         });
     }
 
-    private void finish() {
-        timeout.cancel();
-        window.close();
-        if (context != null) {
-            requireLogin().clientLogin().onClosed(this, context);
-        }
-        closeFuture.complete(null);
-    }
-
-    private StompLogin requireLogin() {
-        return Objects.requireNonNull(login, "no login has begun");
-    }
-
     @Override
-    public void onWritable() {
-        if (!isDisconnected && buffer.onSocketWritable() && channel != null && state == State.RUNNING) {
+    protected void resumeChannels() {
+        if (channel != null && state == State.RUNNING) {
             channel.onWritable();
         }
     }
 
     @Override
-    public void closeWithInternalError() {
+    protected void closeWithInternalError() {
         close(StompException.ofCode("INTERNAL_ERROR", "internal error, see the log of the node"));
     }
 
@@ -417,69 +348,34 @@ final class StompConnection
     }
 
     @Override
-    public void unblock() {
-        if (channel != null) {
-            channel.unblock();
-        }
+    protected ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
+        long heartbeatMillis = Math.max(connectParameters.sendMillis(), connectParameters.receiveMillis());
+        return new ConnectionStatistics.NegotiatedParameters(
+                mechanism, CLIENT_PROPERTIES, 1, maxBodyBytes, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
     }
 
     @Override
-    public boolean isDisconnected() {
-        return isDisconnected;
+    protected boolean isRunning() {
+        return state == State.RUNNING && !isDisconnected();
     }
 
     @Override
-    public boolean isConnectionClosed() {
-        return closeFuture.isDone();
+    protected int channelCount() {
+        return state == State.RUNNING ? 1 : 0;
     }
 
     @Override
-    public CompletionStage<Void> closeFuture() {
-        return closeFuture;
+    protected long receivedFrames() {
+        return decoder.frameCount();
     }
 
     @Override
-    public SerialExecutor executor() {
-        return executor;
-    }
-
-    @Override
-    public Endpoints endpoints() {
-        return endpoints;
-    }
-
-    @Override
-    public @Nullable ConnectionContext context() {
-        return context;
-    }
-
-    @Override
-    public boolean isReplicating() {
-        return false;
-    }
-
-    @Override
-    public ConnectionStatistics statistics() {
-        boolean isRunning = state == State.RUNNING && !isDisconnected;
-        String stateName =
-                isRunning ? readingGate.listingState(server.connections().alarmReason() != null) : "closing";
-        return ConnectionStatistics.of(
-                endpoints,
-                context,
-                requireLogin().negotiatedParameters(maxBodyBytes, connectParameters),
-                new ConnectionStatistics.ConnectionCounters(
-                        connectedAtMillis,
-                        stateName,
-                        state == State.RUNNING ? 1 : 0,
-                        receivedBytes,
-                        decoder.frameCount(),
-                        out.sentFrames(),
-                        ConnectionStatistics.PublishMemoryUsage.of(readingGate, bodies)),
-                buffer);
+    protected long sentFrames() {
+        return out.sentFrames();
     }
 
     @Override
     public List<ChannelStatistics> channelStatistics() {
-        return channel == null ? List.of() : channel.statistics(endpoints.remote());
+        return channel == null ? List.of() : channel.statistics(endpoints().remote());
     }
 }

@@ -1,6 +1,7 @@
 package io.leveret.node.stomp;
 
 import io.leveret.model.Networks;
+import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.Endpoints;
@@ -40,7 +41,7 @@ public record StompProtocol(
     }
 
     @Override
-    public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
+    public ClientConnection open(Channel socket, SerialExecutor executor, ClientServer server) {
         Endpoints endpoints = Endpoints.of(socket, names());
         Transport transport = new Transport(
                 NAME,

@@ -1,6 +1,7 @@
 package io.leveret.node.stomp;
 
 import io.leveret.model.Networks;
+import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.Endpoints;
@@ -39,7 +40,7 @@ public record WebStompProtocol(
     }
 
     @Override
-    public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
+    public ClientConnection open(Channel socket, SerialExecutor executor, ClientServer server) {
         WebSocketHandler handler = socket.pipeline().get(WebSocketHandler.class);
         StompConfig.Passcode basicLogin = handler.basicLogin();
         Transport transport = new Transport(

@@ -40,7 +40,7 @@ class AdmissionControllerTest {
         }
     }
 
-    /** Asks all other nodes for their usage. Each question and each answer takes a random time. */
+    /** Queries the usage of all other nodes. Each request and response has a random delay. */
     private CompletableFuture<Usage> askAllBut(int self) {
         List<CompletableFuture<Usage>> answers = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {

@@ -98,7 +98,7 @@ class StompConnectionTest extends StompFixture {
         assertThat(listed().protocol()).isEqualTo("STOMP 1.2");
     }
 
-    /** Accepts everybody, and allows everything but what is called secret. No answer comes at once. */
+    /** Accepts every user, and allows every resource not named secret. Always responds asynchronously. */
     private record SlowBackend(LongSupplier expiresAtMillis) implements AuthBackend, Authorizer {
         private static <T> CompletionStage<T> later(T answer) {
             return CompletableFuture.supplyAsync(
@@ -253,24 +253,6 @@ class StompConnectionTest extends StompFixture {
         awaitReady("q", 2_000);
     }
 
-    @Test
-    void anAlarmHoldsPublishersBackAndLetsConsumersGoOn() throws Exception {
-        StompClient publisher = client();
-        publisher.call("SEND", "before", Q);
-        broker().server.connections().block("low on disk");
-
-        publisher.send("SEND", "during", Q, "receipt:1");
-
-        await().until(() -> listed().state().equals("blocked"));
-        awaitReady("q", 1);
-        StompClient consumer = client();
-        consumer.call("SUBSCRIBE", "", Q, "id:0");
-        assertThat(consumer.expect("MESSAGE").text()).isEqualTo("before");
-        broker().server.connections().unblock();
-        publisher.expect("RECEIPT");
-        assertThat(consumer.expect("MESSAGE").text()).isEqualTo("during");
-    }
-
     @ParameterizedTest
     @CsvSource({"SEND, /queue/q", "SEND, /topic/k", "SUBSCRIBE, /queue/q", "SUBSCRIBE, /topic/k"})
     void aPassiveVhostRefusesPublishersAndSubscribers(String command, String destination) throws Exception {
@@ -286,19 +268,6 @@ class StompConnectionTest extends StompFixture {
         assertThat(assertClosedWith(client, "is passive").header("receipt-id")).isEqualTo("1");
         assertThat(queues()).containsExactly("q");
         awaitReady("q", 1);
-    }
-
-    @Test
-    void aPausedNodeSaysWhyItClosesAndRefuses() throws Exception {
-        StompClient before = client();
-
-        broker().server.connections().refuseNew("this node is paused");
-        broker().server.connections().closeAll("this node is paused");
-
-        assertClosedWith(before, "connection_forced", "this node is paused");
-        StompClient after = socket();
-        after.send("CONNECT", "");
-        assertClosedWith(after, "this node is paused");
     }
 
     @ParameterizedTest
@@ -317,7 +286,7 @@ class StompConnectionTest extends StompFixture {
     }
 
     @Test
-    void heartbeatsGoBothWays() throws Exception {
+    void eachDirectionHasItsOwnHeartbeatInterval() throws Exception {
         StompClient listening = client("heart-beat:0,1");
         StompClient silent = client("heart-beat:1,0");
 

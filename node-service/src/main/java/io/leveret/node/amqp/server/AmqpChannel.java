@@ -65,7 +65,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         this.connection = connection;
         out = connection.frameOutput();
         commands = new ChannelCommands(context, this, AmqpException.class);
-        openChannel = new OpenChannel(this, context, registry, connection::isDisconnected);
+        openChannel = new OpenChannel(this, context, registry, connection::isClosed);
         publisher = openChannel.publisher();
         assembler = new ContentAssembler(
                 context.limits().maxMessageBytes(),

@@ -19,7 +19,7 @@ interface AmqpConnection {
     void fail(AmqpException error);
 
     /** Returns whether the socket is closed and exclusive queues are being deleted. May be called from any thread. */
-    boolean isDisconnected();
+    boolean isClosed();
 
     /** Marks the connection as another cluster's replication link, and returns the handler for its requests. */
     ReplicationRequestHandler markAsReplicationLink();

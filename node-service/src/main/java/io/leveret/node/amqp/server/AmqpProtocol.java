@@ -2,6 +2,7 @@ package io.leveret.node.amqp.server;
 
 import io.leveret.model.Networks;
 import io.leveret.node.broker.auth.LoginAttempts;
+import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.TlsConfig;
@@ -36,7 +37,7 @@ public record AmqpProtocol(AmqpServerConfig config, ReplicationRequestHandler re
     }
 
     @Override
-    public Connection open(Channel socket, SerialExecutor executor, ClientServer server) {
+    public ClientConnection open(Channel socket, SerialExecutor executor, ClientServer server) {
         return new ConnectionHandler(socket, NAMES, config, replication, server, executor);
     }
 }

@@ -8,82 +8,46 @@ import io.leveret.node.amqp.wire.FrameSink;
 import io.leveret.node.amqp.wire.Method;
 import io.leveret.node.amqp.wire.ProtocolHeader;
 import io.leveret.node.amqp.wire.ReplyCode;
-import io.leveret.node.broker.auth.Login;
-import io.leveret.node.broker.vhost.VirtualHost;
-import io.leveret.node.clients.BrokerServices;
 import io.leveret.node.clients.ChannelStatistics;
+import io.leveret.node.clients.ClientConnection;
 import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.ClientProtocol;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionContext;
-import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.ConnectionStatistics;
-import io.leveret.node.clients.DrainTimeout;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.clients.HeartbeatTimer;
 import io.leveret.node.clients.IncomingBodies;
-import io.leveret.node.clients.LoginDelay;
-import io.leveret.node.clients.OpenConnection;
-import io.leveret.node.clients.PublishWindow;
-import io.leveret.node.clients.PublisherBlocker;
-import io.leveret.node.clients.ReadCoalescer;
-import io.leveret.node.clients.ReadingGate;
-import io.leveret.node.clients.SendBuffer;
-import io.leveret.node.runtime.Cancellable;
-import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Handles one AMQP client connection, driven by a {@link ConnectionState}. Owned by its socket's event loop. */
-final class ConnectionHandler
-        implements ClientProtocol.Connection, FrameSink, Handshake.Host, AmqpConnection, OpenConnection {
+final class ConnectionHandler extends ClientConnection implements FrameSink, Handshake.Host, AmqpConnection {
     static final int HANDSHAKE_TIMEOUT_SECONDS = 10;
     static final int CLOSE_TIMEOUT_SECONDS = 10;
-    /** Time limit for completing a client's close, because clients wait only a few seconds for close-ok. */
+    /**
+     * Time limit for completing a client's close. Kept short, because clients wait only a few seconds for close-ok, and
+     * unacknowledged deliveries are not requeued until then.
+     */
     private static final long CLIENT_CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** Delay before a refused client is disconnected, to slow down password guessing. */
     private static final long DROP_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
-
-    private final Channel socket;
-    private final Endpoints endpoints;
     private final AmqpServerConfig config;
     private final ReplicationRequestHandler replication;
-    private final ConnectionRegistry registry;
-    private final SerialExecutor executor;
-    private final SendBuffer buffer;
     private final FrameOutput out;
     private final FrameDecoder decoder;
     private final Handshake handshake;
-    private final PublishWindow window;
-    private final IncomingBodies bodies;
-    private final ReadingGate readingGate;
-    private final ReadCoalescer readPauses;
-
-    private final HeartbeatTimer heartbeats;
-    private final LoginDelay loginDelay;
-    private final CompletableFuture<Void> disconnectFuture = new CompletableFuture<>();
-    private final long connectedAtMillis;
     private ConnectionState state = ConnectionState.HEADER;
-    private long receivedBytes;
     private boolean hasLoggedRefusedBody;
     private volatile boolean isReplicating;
-    private Cancellable timeout;
-    private @Nullable ConnectionContext context;
     private @Nullable ChannelTable channels;
-    private @Nullable PublisherBlocker publisherBlock;
 
     ConnectionHandler(
             Channel socket,
@@ -92,37 +56,17 @@ final class ConnectionHandler
             ReplicationRequestHandler replication,
             ClientServer server,
             SerialExecutor executor) {
-        BrokerServices services = server.services();
-        NodeClock clock = server.clock();
-        this.socket = socket;
-        this.endpoints = Endpoints.of(socket, names);
+        super(socket, Endpoints.of(socket, names), server, executor, "connection", CLIENT_CLOSE_TIMEOUT_NANOS);
         this.config = config;
         this.replication = replication;
-        this.registry = server.connections();
-        this.executor = executor;
-
-        this.window = new PublishWindow(services.memory(), services.isCongested(), executor);
-        this.readingGate = new ReadingGate(socket, window);
-        this.bodies = new IncomingBodies(window, executor, readingGate);
-        this.readPauses = new ReadCoalescer(readingGate, executor, clock);
-        this.buffer = new SendBuffer(socket, executor, readingGate, services.spool(), this::onWritable, this::abort);
-        this.out = new FrameOutput(buffer);
-        this.heartbeats = new HeartbeatTimer(
-                executor,
-                out::writeHeartbeat,
-                () -> new HeartbeatTimer.Traffic(out.sentFrames(), receivedBytes, readingGate.isReading()),
-                () -> abort("missed heartbeats"));
-        this.loginDelay =
-                new LoginDelay(services.authenticator(), endpoints.remote().getAddress(), executor, clock);
+        this.out = new FrameOutput(sendBuffer);
         this.decoder = new FrameDecoder(this, AmqpServerConfig.MAX_FRAME_BYTES);
-        this.handshake = new Handshake(config, server, this);
-        this.connectedAtMillis = clock.currentTimeMillis();
-        this.timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_TIMEOUT_SECONDS));
+        this.handshake = new Handshake(config, server.services().vhosts(), clientLogin, this);
+        setTimeout(socket::close, TimeUnit.SECONDS.toNanos(HANDSHAKE_TIMEOUT_SECONDS));
     }
 
     @Override
-    public void onBytesReceived(ByteBuf in, int newBytes) {
-        receivedBytes += newBytes;
+    protected void decode(ByteBuf in) {
         boolean hasMore = true;
         while (hasMore) {
             try {
@@ -132,8 +76,6 @@ final class ConnectionHandler
             }
         }
         bodies.onRead(in.readableBytes());
-        window.syncWithPool();
-        readPauses.afterRead(newBytes);
     }
 
     private boolean decodeNext(ByteBuf in) {
@@ -172,12 +114,12 @@ final class ConnectionHandler
             return true;
         }
         state = ConnectionState.DROPPED;
-        LOG.warn(
+        log.warn(
                 "connection {} refused: expected the AMQP 0-9-1 protocol header, got {}",
-                endpoints.name(),
+                name(),
                 ProtocolHeader.describe(firstBytes));
-        buffer.openBuffer().writeBytes(ProtocolHeader.supportedHeader());
-        buffer.flushAndClose();
+        sendBuffer.openBuffer().writeBytes(ProtocolHeader.supportedHeader());
+        sendBuffer.flushAndClose();
         return true;
     }
 
@@ -189,10 +131,8 @@ final class ConnectionHandler
                     onConnectionMethod(method);
                 } else {
                     channels().onMethod(channel, method);
-                    if (method instanceof BasicMethod.Publish
-                            && state == ConnectionState.RUNNING
-                            && publisherBlock != null) {
-                        publisherBlock.onPublishStarted();
+                    if (method instanceof BasicMethod.Publish && isRunning()) {
+                        publisherBlocker().onPublishStarted();
                     }
                 }
             }
@@ -212,10 +152,10 @@ final class ConnectionHandler
 
     private void onConnectionMethod(Method method) {
         if (method instanceof ConnectionMethod.Close) {
-            LOG.info("connection {} closed by its client", endpoints.name());
+            log.info("connection {} closed by its client", name());
             state = ConnectionState.CLIENT_CLOSING;
             readingGate.onClosing();
-            timeout = new DrainTimeout(readingGate, this::completeClientClose, CLIENT_CLOSE_TIMEOUT_NANOS);
+            setDrainTimeout(this::completeClientClose);
             channels().closeAfterPendingCommands(this::onChannelsClosed);
         } else if (method instanceof ConnectionMethod.UpdateSecret update) {
             updateSecret(update);
@@ -226,14 +166,13 @@ final class ConnectionHandler
     }
 
     private void updateSecret(ConnectionMethod.UpdateSecret update) {
-        ConnectionContext activeContext = Objects.requireNonNull(context, "running without having entered");
         BiConsumer<ReplyCode, String> refuse = (code, reason) ->
                 fail(AmqpException.connection(code, reason).withMethod(update.classId(), update.methodId()));
         Consumer<@Nullable String> onResult = refusal -> {
             if (refusal != null) {
                 refuse.accept(ReplyCode.NOT_ALLOWED, refusal);
             } else if (state == ConnectionState.RUNNING) {
-                LOG.info(
+                log.info(
                         "connection {} updated its secret, reason: {}",
                         name(),
                         ClientLogin.sanitizeForLog(update.reason()));
@@ -241,17 +180,12 @@ final class ConnectionHandler
             }
         };
         Consumer<String> onCheckFailed = reason -> refuse.accept(ReplyCode.RESOURCE_ERROR, reason);
-        handshake.clientLogin().updateSecret(this, activeContext, update.newSecret(), onResult, onCheckFailed);
+        clientLogin.updateSecret(update.newSecret(), onResult, onCheckFailed);
     }
 
-    /** Deletes the exclusive queues before sending close-ok, because the client may redeclare them immediately. */
     private void onChannelsClosed() {
         closeChannels();
-        ConnectionContext activeContext = Objects.requireNonNull(context, "leaving without having entered");
-        activeContext
-                .vhost()
-                .deleteExclusiveQueues(activeContext.owner())
-                .thenRun(() -> executor.run(this::completeClientClose));
+        deleteExclusiveQueues(this::completeClientClose);
     }
 
     private void completeClientClose() {
@@ -263,14 +197,13 @@ final class ConnectionHandler
             closeChannels(); // some channels may still have commands pending after the timeout
             scheduleSocketClose();
             // By the end of the batch, the unacked messages are requeued and the channels have sent their replies.
-            executor.atEndOfBatch(() -> send(new ConnectionMethod.CloseOk()));
+            executor().atEndOfBatch(() -> send(new ConnectionMethod.CloseOk()));
         }
     }
 
     /** Gives the client {@link #CLOSE_TIMEOUT_SECONDS} to close the socket before the server does. */
     private void scheduleSocketClose() {
-        timeout.cancel();
-        timeout = executor.schedule(socket::close, TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS));
+        setTimeout(socket::close, TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS));
     }
 
     private void onMethodWhileClosing(int channel, Method method) {
@@ -283,7 +216,7 @@ final class ConnectionHandler
     }
 
     private ChannelTable channels() {
-        return Objects.requireNonNull(channels, "running without channels");
+        return Objects.requireNonNull(channels, "the connection is not open");
     }
 
     @Override
@@ -311,32 +244,27 @@ final class ConnectionHandler
     }
 
     @Override
-    public Endpoints endpoints() {
-        return endpoints;
-    }
-
-    @Override
     public void send(Method method) {
         out.writeMethod(0, method);
     }
 
     @Override
-    public boolean isInHandshake() {
+    public boolean isAwaitingAdmission() {
         return state == ConnectionState.HANDSHAKE;
     }
 
     @Override
     public void drop(String reason) {
         state = ConnectionState.DROPPED;
-        LOG.warn("connection {} {}; dropped", endpoints.name(), reason);
-        timeout.cancel();
+        log.warn("connection {} {}; dropped", name(), reason);
+        cancelTimeout();
         loginDelay.delay(DROP_DELAY_NANOS, socket::close, socket::close);
     }
 
     @Override
     public void refuseLogin(String user, String reason, @Nullable AmqpException error) {
-        LOG.warn("connection {} {}; refused", endpoints.name(), reason);
-        timeout.cancel();
+        log.warn("connection {} {}; refused", name(), reason);
+        cancelTimeout();
         if (error == null) {
             state = ConnectionState.DROPPED;
             loginDelay.delayLoginFailure(user, DROP_DELAY_NANOS, socket::close, socket::close);
@@ -346,8 +274,17 @@ final class ConnectionHandler
     }
 
     @Override
-    public void refuse(AmqpException error) {
-        LOG.warn("connection {} refused: {}", endpoints.name(), error.replyText());
+    public void refuse(ClientLogin.RejectionReason kind, String reason) {
+        refuse(handshake.toError(kind, reason));
+    }
+
+    @Override
+    public void onLoginError(Throwable cause) {
+        refuse(AmqpExceptionTranslator.translate(cause));
+    }
+
+    private void refuse(AmqpException error) {
+        log.warn("connection {} refused: {}", name(), error.replyText());
         close(error);
     }
 
@@ -355,50 +292,35 @@ final class ConnectionHandler
     public void onTuned(int maxFrameBytes, int heartbeatSeconds) {
         decoder.setMaxFrameBytes(maxFrameBytes);
         out.setMaxFrameBytes(maxFrameBytes);
-        if (heartbeatSeconds > 0) {
-            heartbeats.start(TimeUnit.SECONDS.toNanos(heartbeatSeconds) / 2);
-        }
+        startHeartbeats(
+                TimeUnit.SECONDS.toNanos(heartbeatSeconds), out::writeHeartbeat, () -> abort("missed heartbeats"));
     }
 
     @Override
-    public void onOpened(Login login, VirtualHost vhost) {
-        timeout.cancel();
-        ConnectionContext activeContext = handshake.clientLogin().createContext(login, vhost, buffer, readingGate);
-        context = activeContext;
+    protected void onOpened(ConnectionContext context) {
         channels = new ChannelTable(
-                registry,
-                activeContext,
-                this,
-                handshake.negotiatedParameters().channelMax(),
-                config.settleTimeoutMillis());
-        publisherBlock = new PublisherBlocker(registry, activeContext, this::notifyBlocked);
+                registry, context, this, negotiatedParameters().channelMax(), config.settleTimeoutMillis());
         state = ConnectionState.RUNNING;
         send(new ConnectionMethod.OpenOk());
-        LOG.info("connection {} opened: user '{}', vhost '{}'", endpoints.name(), login.user(), vhost.name());
-        handshake.clientLogin().onOpened(this, activeContext);
     }
 
-    private void notifyBlocked(@Nullable String reason) {
+    @Override
+    protected void notifyBlocked(@Nullable String reason) {
         if (state == ConnectionState.RUNNING && handshake.hasCapability("connection.blocked")) {
             send(reason == null ? new ConnectionMethod.Unblocked() : new ConnectionMethod.Blocked(reason));
         }
     }
 
     @Override
-    public void closeWithInternalError() {
+    protected void closeWithInternalError() {
         fail(AmqpException.connection(ReplyCode.INTERNAL_ERROR, "internal error, see the log of the node"));
-    }
-
-    private void abort(String reason) {
-        LOG.warn("connection {} {}; closed", endpoints.name(), reason);
-        socket.close();
     }
 
     @Override
     public void fail(AmqpException error) {
         switch (state) {
             case RUNNING -> {
-                LOG.warn("connection {} failed: {}", endpoints.name(), error.replyText());
+                log.warn("connection {} failed: {}", name(), error.replyText());
                 close(error);
             }
             case HANDSHAKE -> drop(Handshake.INCOMPLETE_HANDSHAKE_REASON + " (" + error.replyText() + ")");
@@ -426,13 +348,6 @@ final class ConnectionHandler
     }
 
     @Override
-    public void unblock() {
-        if (publisherBlock != null) {
-            publisherBlock.onAlarmCleared();
-        }
-    }
-
-    @Override
     public FrameOutput frameOutput() {
         return out;
     }
@@ -446,7 +361,7 @@ final class ConnectionHandler
     public void logRefusedBody(String reason) {
         if (!hasLoggedRefusedBody) {
             hasLoggedRefusedBody = true;
-            LOG.warn(
+            log.warn(
                     "connection {} of user '{}' lost a publish: {}",
                     name(),
                     ClientLogin.sanitizeForLog(user()),
@@ -476,95 +391,60 @@ final class ConnectionHandler
     }
 
     @Override
-    public void onWritable() {
-        if (buffer.onSocketWritable()
-                && (state == ConnectionState.RUNNING || state == ConnectionState.CLIENT_CLOSING)) {
+    protected void resumeChannels() {
+        if (state == ConnectionState.RUNNING || state == ConnectionState.CLIENT_CLOSING) {
             channels().onWritable();
         }
     }
 
-    /** Kept short, because the connection's unacknowledged deliveries are not requeued while it drains. */
     @Override
-    public long drainTimeoutNanos(boolean hasBufferedBytes) {
-        return readingGate.hasPausedInput(hasBufferedBytes) ? CLIENT_CLOSE_TIMEOUT_NANOS : 0;
-    }
-
-    @Override
-    public ReadingGate readingGate() {
-        return readingGate;
-    }
-
-    @Override
-    public void onDisconnected() {
+    protected void onDisconnected() {
         if (isBlocked()) {
-            LOG.warn(
+            log.warn(
                     "connection {} closed while blocked by a resource alarm; what it published while blocked is dropped",
-                    endpoints.name());
+                    name());
         } else if (state == ConnectionState.RUNNING) {
-            LOG.warn("connection {}: client unexpectedly closed TCP connection", endpoints.name());
+            log.warn("connection {}: client unexpectedly closed TCP connection", name());
         }
         if (state != ConnectionState.DROPPED && channels != null && channels.hasHeldPublishes()) {
-            LOG.warn("connection {} closed while its publishes waited; they are dropped", endpoints.name());
+            log.warn("connection {} closed while its publishes waited; they are dropped", name());
         }
         state = ConnectionState.DISCONNECTED;
-        timeout.cancel();
-        heartbeats.stop();
-        loginDelay.cancel();
         closeChannels();
-        window.close();
-        buffer.discard();
-        ConnectionContext closedContext = context;
-        if (closedContext != null) {
-            handshake.clientLogin().onClosed(this, closedContext);
-        }
-        disconnectFuture.complete(null);
+        finish();
     }
 
     /** Closes the channels and releases the connection's permit, before the client is notified of the close. */
     private void closeChannels() {
-        handshake.clientLogin().release();
+        clientLogin.release();
         if (channels != null) {
             channels.terminate();
         }
     }
 
     @Override
-    public SerialExecutor executor() {
-        return executor;
+    protected boolean isRunning() {
+        return state == ConnectionState.RUNNING;
     }
 
     @Override
-    public boolean isDisconnected() {
-        return disconnectFuture.isDone();
+    protected ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
+        return handshake.negotiatedParameters();
     }
 
     @Override
-    public CompletionStage<Void> closeFuture() {
-        return disconnectFuture;
+    protected int channelCount() {
+        return channels().size();
     }
 
     @Override
-    public @Nullable ConnectionContext context() {
-        return context;
+    protected long receivedFrames() {
+        return decoder.frameCount();
     }
 
     @Override
-    public ConnectionStatistics statistics() {
-        String displayState =
-                state == ConnectionState.RUNNING ? readingGate.listingState(registry.alarmReason() != null) : "closing";
-        return ConnectionStatistics.of(
-                endpoints,
-                context,
-                handshake.negotiatedParameters(),
-                new ConnectionStatistics.ConnectionCounters(
-                        connectedAtMillis,
-                        displayState,
-                        channels == null ? 0 : channels.size(),
-                        receivedBytes,
-                        decoder.frameCount(),
-                        out.sentFrames(),
-                        ConnectionStatistics.PublishMemoryUsage.of(readingGate, bodies)),
-                buffer);
+    protected long sentFrames() {
+        return out.sentFrames();
     }
 
     @Override
@@ -574,6 +454,6 @@ final class ConnectionHandler
 
     @Override
     public List<ChannelStatistics> channelStatistics() {
-        return channels == null ? List.of() : channels.statistics(endpoints.remote());
+        return channels().statistics(endpoints().remote());
     }
 }

@@ -8,10 +8,8 @@ import io.leveret.node.broker.auth.Login;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.clients.ClientLogin;
-import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.clients.Endpoints;
-import io.leveret.node.runtime.SerialExecutor;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * looked up) → open-ok. After an unexpected method, or limits above those offered, the socket is closed without a
  * reply, which a non-compliant client would not understand anyway. Owned by the connection's event loop.
  */
-final class Handshake implements ClientLogin.LoginCallback {
+final class Handshake {
 
     static final String INCOMPLETE_HANDSHAKE_REASON = "did not complete the AMQP handshake";
 
@@ -50,20 +48,12 @@ final class Handshake implements ClientLogin.LoginCallback {
     interface Host {
         Endpoints endpoints();
 
-        SerialExecutor executor();
-
         void send(Method method);
-
-        /** Returns false once the connection is open or closed. */
-        boolean isInHandshake();
 
         /**
          * Closes the socket after a delay, without a reply. {@code reason} describes the client's error for the log.
          */
         void drop(String reason);
-
-        /** Closes the connection with connection.close. */
-        void refuse(AmqpException error);
 
         /**
          * Closes the connection after a failed login, with connection.close or, if {@code error} is null, without a
@@ -75,7 +65,7 @@ final class Handshake implements ClientLogin.LoginCallback {
 
         void onTuned(int maxFrameBytes, int heartbeatSeconds);
 
-        void onOpened(Login login, VirtualHost vhost);
+        void open(Login login, VirtualHost vhost);
     }
 
     private enum Step {
@@ -85,10 +75,10 @@ final class Handshake implements ClientLogin.LoginCallback {
         WAITING
     }
 
-    Handshake(AmqpServerConfig config, ClientServer server, Host host) {
+    Handshake(AmqpServerConfig config, VirtualHosts vhosts, ClientLogin clientLogin, Host host) {
         this.config = config;
-        this.vhosts = server.services().vhosts();
-        this.clientLogin = new ClientLogin(server, host.endpoints(), host.executor(), this);
+        this.vhosts = vhosts;
+        this.clientLogin = clientLogin;
         this.host = host;
     }
 
@@ -184,21 +174,12 @@ final class Handshake implements ClientLogin.LoginCallback {
 
     private void open(String vhostName) {
         step = Step.WAITING;
-        Login currentLogin = Objects.requireNonNull(login, "opening without a login");
-        clientLogin.openVhost(currentLogin, vhostName, clientProperties, vhost -> host.onOpened(currentLogin, vhost));
+        Login currentLogin = Objects.requireNonNull(login, "the client has not logged in");
+        clientLogin.openVhost(currentLogin, vhostName, clientProperties, vhost -> host.open(currentLogin, vhost));
     }
 
-    ClientLogin clientLogin() {
-        return clientLogin;
-    }
-
-    @Override
-    public boolean isAwaitingAdmission() {
-        return host.isInHandshake();
-    }
-
-    @Override
-    public void refuse(ClientLogin.RejectionReason kind, String reason) {
+    /** Returns the error with which a client is refused at the current step. */
+    AmqpException toError(ClientLogin.RejectionReason kind, String reason) {
         ReplyCode code = switch (kind) {
             case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;
             case OVERLOADED -> ReplyCode.RESOURCE_ERROR;
@@ -206,12 +187,7 @@ final class Handshake implements ClientLogin.LoginCallback {
             case INTERNAL_ERROR -> ReplyCode.INTERNAL_ERROR;
         };
         AmqpException error = AmqpException.connection(code, reason);
-        host.refuse(login == null ? error : error.withMethod(ConnectionMethod.CLASS_ID, 40));
-    }
-
-    @Override
-    public void onLoginError(Throwable cause) {
-        host.refuse(AmqpExceptionTranslator.translate(cause));
+        return login == null ? error : error.withMethod(ConnectionMethod.CLASS_ID, 40);
     }
 
     /** Returns whether the client has announced the given capability. */

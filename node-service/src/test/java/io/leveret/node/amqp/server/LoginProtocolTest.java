@@ -17,7 +17,6 @@ import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.auth.LoginThrottle;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,26 +146,11 @@ class LoginProtocolTest {
     }
 
     @Test
-    void repeatedFailuresAreAnsweredLate() throws IOException {
-        for (int i = 0; i < LoginThrottle.FREE_FAILURES; i++) {
-            broker.authenticator.throttle().recordFailure("guest", InetAddress.getLoopbackAddress(), System.nanoTime());
-        }
-        long start = System.nanoTime();
-        try (RawClient wrong = greeted()) {
-            wrong.startOk("PLAIN", "\0guest\0wrong", true);
-            assertThat(wrong.next()).startsWith("connection.close 403");
-        }
-        assertThat(System.nanoTime() - start).isGreaterThan(LoginThrottle.DELAY_STEP_NANOS / 2);
-        RawClient.open(broker.port).close(); // a correct login is never delayed
-        Awaitility.await().until(() -> broker.authenticator.throttle().delayedCount() == 0);
-    }
-
-    @Test
     void wrongPasswordsLockNobodyOutWhoComesFromTheSameAddress() throws IOException {
         RawClient.open(broker.port).close();
         List<RawClient> guessers = new ArrayList<>();
         try {
-            // On a slow machine the first ones get their answers meanwhile, so this goes on until all places are taken.
+            // On a slow machine the first logins complete meanwhile, so continue until all slots are taken.
             while (broker.authenticator.throttle().delayedCount() < LoginThrottle.MAX_DELAYED_PER_ADDRESS) {
                 assertThat(guessers).hasSizeLessThan(4 * LoginThrottle.MAX_DELAYED_PER_ADDRESS);
                 RawClient wrong = greeted();

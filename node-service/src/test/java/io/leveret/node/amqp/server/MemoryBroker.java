@@ -50,7 +50,7 @@ public final class MemoryBroker implements AutoCloseable {
     /** Each is thrown once, when a connection asks whether the disk keeps up: after a publish. */
     final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
 
-    final Authenticator authenticator;
+    public final Authenticator authenticator;
     public final ClientServer server;
     public final int port;
     public final ExecutorService hashing = Executors.newSingleThreadExecutor();

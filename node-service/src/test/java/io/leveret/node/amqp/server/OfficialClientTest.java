@@ -384,23 +384,6 @@ class OfficialClientTest {
     }
 
     @Test
-    void aPausedNodeTellsItsClientsTheReason() throws Exception {
-        broker.server.connections().refuseNew("no majority");
-        broker.server
-                .connections()
-                .closeAll("no majority")
-                .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS);
-        Awaitility.await().until(() -> !connection.isOpen());
-        assertThatThrownBy(() -> factory().newConnection())
-                .rootCause()
-                .isInstanceOf(ShutdownSignalException.class)
-                .hasMessageContaining("CONNECTION_FORCED - no majority");
-        broker.server.connections().resumeAccepting();
-        factory().newConnection().close();
-    }
-
-    @Test
     void aStoppingNodeRefusesConnectionsEvenWhenItsMajorityReturns() {
         ConnectionRegistry connections = broker.server.connections();
         connections.refuseNew("no majority");

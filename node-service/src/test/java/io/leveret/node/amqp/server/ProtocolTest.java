@@ -194,7 +194,7 @@ class ProtocolTest {
         client.send(0, new ConnectionMethod.TuneOk(channelMax, frameMax, 0)).send(0, new ConnectionMethod.Open("/"));
     }
 
-    /** Runs all steps at the same time, because the answer to each failed login is delayed by seconds. */
+    /** Runs all steps concurrently, because the response to each failed login is delayed by seconds. */
     private static void assertEndSilently(Step... steps) throws IOException {
         List<RawClient> clients = new ArrayList<>();
         for (Step step : steps) {

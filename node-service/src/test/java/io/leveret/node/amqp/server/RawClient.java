@@ -21,7 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 
 /** A client that sends any bytes or methods, and returns what it receives as one line per frame. */
-final class RawClient implements AutoCloseable, FrameSink {
+public final class RawClient implements AutoCloseable, FrameSink {
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final Socket socket;
@@ -32,7 +32,11 @@ final class RawClient implements AutoCloseable, FrameSink {
     private MessageProperties properties = MessageProperties.of(MessageProperties.NONE);
 
     RawClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    public RawClient(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
     }
@@ -61,7 +65,7 @@ final class RawClient implements AutoCloseable, FrameSink {
         return client;
     }
 
-    void startOk(String mechanism, String response, boolean isCloseWanted) throws IOException {
+    public void startOk(String mechanism, String response, boolean isCloseWanted) throws IOException {
         Map<String, Object> capabilities =
                 isCloseWanted ? Map.of("authentication_failure_close", true, "consumer_cancel_notify", true) : Map.of();
         send(
@@ -78,15 +82,15 @@ final class RawClient implements AutoCloseable, FrameSink {
         return this;
     }
 
-    RawClient raw(String hex) throws IOException {
+    public RawClient raw(String hex) throws IOException {
         return raw(ByteBufUtil.decodeHexDump(hex));
     }
 
-    RawClient send(int channel, Method method) throws IOException {
+    public RawClient send(int channel, Method method) throws IOException {
         return raw(bytes(channel, method));
     }
 
-    RawClient publish(int channel, BasicMethod.Publish method, byte[] header, String body) throws IOException {
+    public RawClient publish(int channel, BasicMethod.Publish method, byte[] header, String body) throws IOException {
         return raw(bytes(channel, method, header, body));
     }
 
@@ -110,7 +114,7 @@ final class RawClient implements AutoCloseable, FrameSink {
     }
 
     /** The next frame as text, or "end" when the server has closed the socket. */
-    String next() throws IOException {
+    public String next() throws IOException {
         while (frames.isEmpty()) {
             if (decoder.decodeNext(in)) {
                 continue;

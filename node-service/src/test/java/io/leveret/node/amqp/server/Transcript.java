@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  * re-declare durable=false                       the title
- * $ queue.declare {q} durable                    sends a command; exactly one answer comes, and it is no error
+ * $ queue.declare {q} durable                    sends a command; expects exactly one response, which is not an error
  * > queue.declare {q}                            sends a command
  * &lt; channel.close 406 … (50,10) on 1              the expected next frame; … stands for any text
  * b$ queue.purge eq                              sends a command on another connection, named b

@@ -152,7 +152,7 @@ class WireCodecTest {
         assertThat(e.replyText()).startsWith("NOT_FOUND - éé").endsWith("é...");
     }
 
-    /** Random bytes, and random damage to valid frames: only the protocol's own exception may be thrown. */
+    /** Random bytes, and random corruption of valid frames: only the protocol's own exception may be thrown. */
     @Test
     void noInputBreaksTheDecoder() throws ReflectiveOperationException {
         long seed = Long.getLong("fuzz.seed", 20_261_130L);

@@ -1,0 +1,463 @@
+package io.leveret.node.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.leveret.node.amqp.server.ListenerSettings;
+import io.leveret.node.amqp.server.MemoryBroker;
+import io.leveret.node.amqp.server.RawClient;
+import io.leveret.node.amqp.server.SelfSignedTls;
+import io.leveret.node.amqp.wire.BasicMethod;
+import io.leveret.node.amqp.wire.ChannelMethod;
+import io.leveret.node.amqp.wire.ConfirmMethod;
+import io.leveret.node.amqp.wire.ConnectionMethod;
+import io.leveret.node.amqp.wire.QueueMethod;
+import io.leveret.node.broker.auth.LoginThrottle;
+import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.stomp.Framing;
+import io.leveret.node.stomp.StompConfig;
+import io.leveret.node.stomp.StompProtocol;
+import io.leveret.node.stomp.WebSocketConfig;
+import io.leveret.node.stomp.WebStompProtocol;
+import io.leveret.testing.FreePorts;
+import io.leveret.testing.StompClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The behaviour that every {@link ClientConnection} has, checked over real sockets for each protocol and transport. */
+@Timeout(120)
+class ClientConnectionContractTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final int MAX_CONNECTIONS = 2;
+    private static final String QUEUE = "q";
+
+    private final int port = FreePorts.choose(1).get(0);
+    private final List<Socket> sockets = new ArrayList<>();
+    private Listener listener;
+    private SelfSignedTls tls;
+    private MemoryBroker broker;
+    private ConnectionRegistry registry;
+
+    enum Listener {
+        AMQP("AMQP 0-9-1", false),
+        AMQP_TLS("AMQP 0-9-1", true),
+        STOMP("STOMP 1.2", false),
+        STOMP_TLS("STOMP 1.2", true),
+        WEB_STOMP("Web STOMP 1.2", false),
+        WEB_STOMP_TLS("Web STOMP 1.2", true);
+
+        final String protocol;
+        final boolean usesTls;
+
+        Listener(String protocol, boolean usesTls) {
+            this.protocol = protocol;
+            this.usesTls = usesTls;
+        }
+
+        boolean isAmqp() {
+            return protocol.startsWith("AMQP");
+        }
+
+        boolean isWebSocket() {
+            return protocol.startsWith("Web");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSilentClientGetsHeartbeatsAndIsThenDisconnected(Listener on) throws Exception {
+        start(on);
+        Client client = open(1);
+
+        client.expectHeartbeat();
+
+        assertThat(client.awaitClose()).startsWith(on.isAmqp() ? "end" : "Missed heartbeats");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyTheResponseToARepeatedlyFailedLoginIsDelayed(Listener on) throws Exception {
+        start(on);
+        LoginThrottle throttle = broker.authenticator.throttle();
+        for (int i = 0; i < LoginThrottle.FREE_FAILURES + 4; i++) {
+            throttle.recordFailure("guest", LOOPBACK, System.nanoTime());
+        }
+        Client wrong = connect();
+        long start = System.nanoTime();
+
+        wrong.logIn("wrong", 0);
+
+        assertThat(wrong.awaitClose()).containsIgnoringCase("refused");
+        long end = System.nanoTime();
+        assertThat(end - start).isGreaterThanOrEqualTo(throttle.delayNanos("guest", LOOPBACK, end));
+        await().until(() -> throttle.delayedCount() == 0);
+        open(0);
+        assertThat(throttle.delayedCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClientThatDisconnectsDuringItsLoginDelayFreesItsSlot(Listener on) throws Exception {
+        start(on);
+        LoginThrottle throttle = broker.authenticator.throttle();
+        for (int i = 1; i < LoginThrottle.RATE_LIMIT_THRESHOLD; i++) {
+            throttle.recordFailure("guest", LOOPBACK, System.nanoTime());
+        }
+        connect().logIn("wrong", 0);
+        await().until(() -> throttle.delayedCount() == 1);
+
+        reset(sockets.get(0));
+
+        await().until(() -> throttle.delayedCount() == 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anAlarmBlocksPublishersButNotConsumersUntilItIsCleared(Listener on) throws Exception {
+        start(on);
+        Client publisher = open(0);
+        publisher.publish("before");
+        publisher.expectConfirm();
+        registry.block("low on disk");
+        assertThat(listed().state()).isEqualTo("blocking");
+
+        publisher.publish("during");
+
+        await().until(() -> listed().state().equals("blocked"));
+        assertThat(readyMessages()).isEqualTo(1);
+        Client consumer = open(0);
+        consumer.subscribe();
+        assertThat(consumer.receive()).isEqualTo("before");
+        registry.unblock();
+        publisher.expectConfirm();
+        assertThat(consumer.receive()).isEqualTo("during");
+        await().until(() -> connections().stream().allMatch(each -> each.state().equals("running")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOperatorClosesAConnectionWithAReason(Listener on) throws Exception {
+        start(on);
+        Client client = open(0);
+
+        assertThat(registry.closeConnection(listed().name(), "bye")).isTrue();
+
+        assertThat(client.awaitClose()).contains("CONNECTION_FORCED - bye");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPausedNodeClosesAndRefusesConnectionsWithAReason(Listener on) throws Exception {
+        start(on);
+        Client before = open(0);
+
+        registry.refuseNew("no majority");
+        var allClosed = registry.closeAll("no majority");
+
+        assertThat(before.awaitClose()).contains("CONNECTION_FORCED - no majority");
+        sockets.get(0).close();
+        allClosed.toCompletableFuture().get();
+        assertThat(refusal()).contains(on.isAmqp() ? "CONNECTION_FORCED - no majority" : "no majority");
+        registry.resumeAccepting();
+        open(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aResetReleasesTheLimitsListingsDeliveriesAndExclusiveQueues(Listener on) throws Exception {
+        start(on);
+        Client client = open(0);
+        client.declareExclusiveQueue();
+        client.publish("unacknowledged");
+        client.expectConfirm();
+        client.subscribe();
+        client.receive();
+        String name = listed().name();
+        open(0);
+        assertThat(broker.queues).hasSize(2);
+        assertThat(refusal()).contains("node connection limit");
+
+        reset(sockets.get(0));
+
+        await().until(() -> registry.size() == 1 && broker.queues.size() == 1 && readyMessages() == 1);
+        assertThat(listed().name()).isNotEqualTo(name);
+        assertThat(registry.channels().toCompletableFuture().get()).hasSize(1);
+        assertThat(registry.churn()).isEqualTo(new ConnectionRegistry.Churn(2, 1, 2, 1));
+        open(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void statisticsDescribeTheConnectionAndCountItsTraffic(Listener on) throws Exception {
+        start(on);
+        long startMillis = System.currentTimeMillis();
+        Client client = open(600);
+        ConnectionStatistics before = listed();
+
+        client.publish("x".repeat(1_000));
+        client.expectConfirm();
+
+        ConnectionStatistics after = listed();
+        String host = LOOPBACK.getHostAddress();
+        assertThat(after.name()).isEqualTo(host + ":" + sockets.get(0).getLocalPort() + " -> " + host + ":" + port);
+        assertThat(List.of(after.protocol(), after.user(), after.vhost(), after.authMechanism(), after.state()))
+                .containsExactly(on.protocol, "guest", "/", "PLAIN", "running");
+        assertThat(after.tls() != null).isEqualTo(on.usesTls);
+        assertThat(after.heartbeatSeconds()).isEqualTo(600);
+        assertThat(after.channels()).isEqualTo(1);
+        assertThat(after.connectedAtMillis()).isBetween(startMillis, System.currentTimeMillis());
+        assertThat(after.receivedBytes() - before.receivedBytes()).isBetween(1_000L, 1_100L);
+        assertThat(after.receivedFrames() - before.receivedFrames()).isEqualTo(on.isAmqp() ? 3 : 1);
+        assertThat(after.sentBytes()).isGreaterThan(before.sentBytes());
+        assertThat(after.sentFrames() - before.sentFrames()).isEqualTo(1);
+    }
+
+    @AfterEach
+    void everythingIsReleased() throws IOException {
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+        try (MemoryBroker stopping = broker) {
+            await().until(() -> registry.size() == 0);
+            await().until(() -> stopping.server.clientHeapBytes() == 0 && stopping.memory.bytes() == 0);
+        }
+    }
+
+    private void start(Listener on) throws Exception {
+        listener = on;
+        tls = on.usesTls ? new SelfSignedTls() : null;
+        TlsConfig tlsConfig = on.usesTls ? tls.on(port) : null;
+        ListenerSettings settings =
+                new ListenerSettings().withLimits(2047, new ServerLimits(MAX_CONNECTIONS, -1, 1 << 20, Long.MAX_VALUE));
+        if (on.isAmqp()) {
+            broker = new MemoryBroker(2, on.usesTls ? 0 : port, defaults -> settings.withTls(tlsConfig));
+        } else {
+            StompConfig config = new StompConfig(null, null, "/", "amq.topic", true, Duration.ofMinutes(1), 0);
+            List<InetSocketAddress> plain = on.usesTls ? List.of() : List.of(new InetSocketAddress(LOOPBACK, port));
+            ClientProtocol protocol = on.isWebSocket()
+                    ? new WebStompProtocol(
+                            config,
+                            plain,
+                            tlsConfig,
+                            null,
+                            new WebSocketConfig("/ws", Framing.TEXT, 1 << 20, Set.of(), false))
+                    : new StompProtocol(config, plain, tlsConfig, null, 1 << 20, false, false);
+            broker = new MemoryBroker(2, 0, defaults -> settings, protocol);
+        }
+        registry = broker.server.connections();
+    }
+
+    private Client connect() throws IOException {
+        Socket socket = new Socket(LOOPBACK, port);
+        socket.setSoTimeout(60_000);
+        sockets.add(socket);
+        if (listener.usesTls) {
+            socket = tls.context().getSocketFactory().createSocket(socket, LOOPBACK.getHostAddress(), port, true);
+        }
+        return listener.isAmqp()
+                ? new Amqp(new RawClient(socket))
+                : new Stomp(new StompClient(listener.isWebSocket() ? new WebSocketTunnel(socket, "/ws") : socket));
+    }
+
+    private Client open(int heartbeatSeconds) throws IOException {
+        Client client = connect();
+        client.logIn("guest", heartbeatSeconds);
+        client.expectOpen();
+        return client;
+    }
+
+    /** Returns the reason why a client with valid credentials is refused. */
+    private String refusal() throws IOException {
+        Client client = connect();
+        client.logIn("guest", 0);
+        return client.awaitClose();
+    }
+
+    private static void reset(Socket socket) throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
+    private List<ConnectionStatistics> connections() throws Exception {
+        return registry.connections().toCompletableFuture().get();
+    }
+
+    private ConnectionStatistics listed() throws Exception {
+        List<ConnectionStatistics> all = connections();
+        assertThat(all).hasSize(1);
+        return all.get(0);
+    }
+
+    private long readyMessages() throws Exception {
+        return broker.queue(QUEUE).counts().toCompletableFuture().get().ready();
+    }
+
+    /** The steps of the contract in one protocol. A client never sends heartbeats or acknowledgements. */
+    private interface Client {
+        void logIn(String password, int heartbeatSeconds) throws IOException;
+
+        void expectOpen() throws IOException;
+
+        void expectHeartbeat() throws IOException;
+
+        void declareExclusiveQueue() throws IOException;
+
+        void publish(String body) throws IOException;
+
+        void expectConfirm() throws IOException;
+
+        void subscribe() throws IOException;
+
+        String receive() throws IOException;
+
+        /** Waits until the node has closed the connection, and returns the reason that it gave. */
+        String awaitClose() throws IOException;
+    }
+
+    private record Amqp(RawClient client) implements Client {
+        @Override
+        public void logIn(String password, int heartbeatSeconds) throws IOException {
+            client.raw("414d515000000901").next();
+            client.startOk("PLAIN", "\0guest\0" + password, true);
+            if (password.equals("guest")) {
+                expect("Tune[");
+                client.send(0, new ConnectionMethod.TuneOk(10, 131_072, heartbeatSeconds));
+                client.send(0, new ConnectionMethod.Open("/"));
+            }
+        }
+
+        @Override
+        public void expectOpen() throws IOException {
+            expect("OpenOk");
+            client.send(1, new ChannelMethod.Open());
+            expect("OpenOk");
+            client.send(1, new ConfirmMethod.Select(false));
+            expect("SelectOk");
+            declare(QUEUE, false);
+        }
+
+        @Override
+        public void expectHeartbeat() throws IOException {
+            assertThat(client.next()).isEqualTo("heartbeat");
+        }
+
+        @Override
+        public void declareExclusiveQueue() throws IOException {
+            declare("", true);
+        }
+
+        private void declare(String queue, boolean isExclusive) throws IOException {
+            client.send(1, new QueueMethod.Declare(queue, false, false, isExclusive, false, false, Map.of()));
+            expect("DeclareOk");
+        }
+
+        @Override
+        public void publish(String body) throws IOException {
+            client.publish(1, new BasicMethod.Publish("", QUEUE, false, false), MessageProperties.NONE, body);
+        }
+
+        @Override
+        public void expectConfirm() throws IOException {
+            expect("Ack[");
+        }
+
+        @Override
+        public void subscribe() throws IOException {
+            client.send(1, new BasicMethod.Consume(QUEUE, "tag", false, false, false, true, Map.of()));
+        }
+
+        @Override
+        public String receive() throws IOException {
+            expect("Deliver[");
+            expect("header");
+            return client.next().substring("body ".length());
+        }
+
+        @Override
+        public String awaitClose() throws IOException {
+            String frame = next();
+            if (frame.startsWith("connection.close")) {
+                client.send(0, new ConnectionMethod.CloseOk());
+                expect("end");
+            }
+            return frame;
+        }
+
+        private void expect(String prefix) throws IOException {
+            assertThat(next()).startsWith(prefix);
+        }
+
+        private String next() throws IOException {
+            String frame = client.next();
+            return frame.equals("heartbeat") ? next() : frame;
+        }
+    }
+
+    private record Stomp(StompClient client) implements Client {
+        @Override
+        public void logIn(String password, int heartbeatSeconds) throws IOException {
+            int millis = heartbeatSeconds * 1_000;
+            client.send(
+                    "CONNECT",
+                    "",
+                    "accept-version:1.2",
+                    "login:guest",
+                    "passcode:" + password,
+                    "heart-beat:" + millis + "," + millis);
+        }
+
+        @Override
+        public void expectOpen() throws IOException {
+            client.expect("CONNECTED");
+        }
+
+        /** The first line feed ends the previous frame. */
+        @Override
+        public void expectHeartbeat() throws IOException {
+            assertThat(List.of(client.read(), client.read())).containsOnly((int) '\n');
+        }
+
+        @Override
+        public void declareExclusiveQueue() throws IOException {
+            client.call("SUBSCRIBE", "", "destination:/queue/mine", "id:1", "exclusive:true", "auto-delete:false");
+        }
+
+        @Override
+        public void publish(String body) throws IOException {
+            client.send("SEND", body, "destination:/queue/" + QUEUE, "receipt:1");
+        }
+
+        @Override
+        public void expectConfirm() throws IOException {
+            client.expect("RECEIPT");
+        }
+
+        @Override
+        public void subscribe() throws IOException {
+            client.send("SUBSCRIBE", "", "destination:/queue/" + QUEUE, "id:0", "ack:client");
+        }
+
+        @Override
+        public String receive() throws IOException {
+            return client.expect("MESSAGE").text();
+        }
+
+        @Override
+        public String awaitClose() throws IOException {
+            StompClient.Frame error = client.expect("ERROR");
+            client.expect(StompClient.CLOSED);
+            return error.header("message") + " " + error.text();
+        }
+    }
+}
