@@ -3,6 +3,7 @@ package io.leveret.admin.queue;
 import io.leveret.admin.web.form.ArgumentEditor;
 import io.leveret.admin.web.form.ArgumentEditor.Group;
 import io.leveret.admin.web.form.ArgumentEditor.Hint;
+import io.leveret.model.definition.QueueType;
 import java.util.List;
 
 /** The arguments suggested by the “Add a new queue” form. */
@@ -54,7 +55,11 @@ final class QueueHints {
             new Group(
                     "Storage",
                     Hint.of("Lazy", "x-queue-mode", "lazy", "lazy keeps the bodies on disk."),
-                    Hint.of("Quorum", "x-queue-type", "quorum", "classic, or quorum for a durable queue."),
+                    Hint.of(
+                            "Quorum",
+                            QueueType.ARGUMENT,
+                            QueueType.QUORUM.keyword(),
+                            "classic, or quorum for a durable queue."),
                     Hint.of(
                             "Leader locator",
                             "x-queue-master-locator",

@@ -3,6 +3,7 @@ package io.leveret.admin.queue;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
@@ -27,7 +28,7 @@ class QuorumApi {
         QueueView queue = ApiException.orNotFound(
                 queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
         ReplicationView replication = queue.replication();
-        if (replication == null || !queue.type().equals("quorum")) {
+        if (replication == null || !QueueType.of(queue.type()).replicatesByMajority()) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));
         }
         return ResponseEntity.ok(

@@ -12,6 +12,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyKeys;
+import io.leveret.model.definition.QueueType;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -102,14 +103,11 @@ final class PolicySearchVerbs {
                 invocation.client().request("GET", PercentEncoding.path(type + "s", invocation.vhost(), name), null);
         invocation.printInfo(
                 "Listing policies that match " + type + " '" + name + "' in vhost '" + invocation.vhost() + "' ...");
-        boolean isQuorum = response.bodyOrThrow(new CtlException(
-                        CtlException.DATA_ERROR, "Object (queue, stream, exchange, etc) was not found"))
-                .path("type")
-                .asString("")
-                .equals("quorum");
+        JsonNode object = response.bodyOrThrow(
+                new CtlException(CtlException.DATA_ERROR, "Object (queue, stream, exchange, etc) was not found"));
         Predicate<ApplyTo> appliesToObject = type.equals("exchange")
                 ? ApplyTo::coversExchanges
-                : isQuorum ? ApplyTo::coversQuorumQueues : ApplyTo::coversClassicQueues;
+                : QueueType.of(object.path("type").asString(""))::isCoveredBy;
         List<JsonNode> policies =
                 invocation.client().get(PercentEncoding.path("policies", invocation.vhost())).values().stream()
                         .filter(element -> ApplyTo.of(element.path("apply-to").asString(""))

@@ -11,6 +11,7 @@ import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.ReplicaView;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -79,7 +80,7 @@ final class QuorumVerbs {
 
     private static void checkInitialSync(Invocation invocation) {
         List<JsonNode> laggingQueues = invocation.client().get("/queues?disable_stats=true").values().stream()
-                .filter(queue -> queue.path("type").asString("").equals("quorum"))
+                .filter(queue -> QueueType.of(queue.path("type").asString("")).replicatesByMajority())
                 .filter(queue -> replicas(queue).values().stream()
                         .anyMatch(element -> element.path("node").asString("").equals(invocation.node())
                                 && !element.path("in_sync").asBoolean(false)))

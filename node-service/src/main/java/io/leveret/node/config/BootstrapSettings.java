@@ -4,6 +4,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.Values;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyValidation;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.settings.VhostDefaults;
 import io.leveret.node.broker.auth.PasswordHash;
@@ -70,13 +71,13 @@ public record BootstrapSettings(
     }
 
     private static VhostInitializer readVhostInitializer(EnvironmentSettings settings) {
-        String type = settings.string(QUEUE_TYPE, "classic");
-        if (!type.equals("classic") && !type.equals("quorum")) {
+        String type = settings.string(QUEUE_TYPE, QueueType.CLASSIC.keyword());
+        if (!QueueType.keywords().contains(type)) {
             throw new ConfigException(QUEUE_TYPE + ": " + Values.invalid("queue type", type, "classic or quorum"));
         }
         try {
             return new VhostInitializer(
-                    type.equals("quorum") ? type : null,
+                    QueueType.CLASSIC.hasKeyword(type) ? null : type,
                     VhostDefaults.parse(settings.environment().getOrDefault(VhostDefaults.VARIABLE, "")));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(VhostDefaults.VARIABLE + ": " + e.getMessage());

@@ -15,8 +15,13 @@ public record QueueDefinition(
         return QueueKind.of(name);
     }
 
+    public QueueType type() {
+        QueueType declared = QueueType.declaredBy(arguments);
+        return declared == QueueType.QUORUM && kind() == QueueKind.DELAY ? QueueType.DELAY : declared;
+    }
+
     /** Whether it was declared with {@code x-queue-type: quorum}. */
     public boolean isQuorum() {
-        return "quorum".equals(arguments.get("x-queue-type"));
+        return QueueType.declaredBy(arguments) == QueueType.QUORUM;
     }
 }

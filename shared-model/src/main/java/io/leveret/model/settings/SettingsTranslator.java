@@ -2,6 +2,7 @@ package io.leveret.model.settings;
 
 import io.leveret.model.ByteSize;
 import io.leveret.model.Networks;
+import io.leveret.model.definition.QueueType;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -138,7 +139,11 @@ final class SettingsTranslator {
                 case "max_message_size" -> setMessageSize(setting, value, variable);
                 case "connection_max", "ranch_connection_max" ->
                     variables.merge(variable, value, SettingsTranslator::lowerLimit);
-                case "default_queue_type" -> variables.put(variable, value.contains("quorum") ? "quorum" : "classic");
+                case "default_queue_type" ->
+                    variables.put(
+                            variable,
+                            (value.contains(QueueType.QUORUM.keyword()) ? QueueType.QUORUM : QueueType.CLASSIC)
+                                    .keyword());
                 case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
                     // The remaining keys are handled by ListenerResolver, or request behaviour that is always on.

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.leveret.model.definition.QueueType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,7 @@ public record QueueView(
     @JsonAnyGetter
     Map<String, Object> quorumFields() {
         Map<String, Object> fields = new LinkedHashMap<>();
-        if (replication == null || !type.equals("quorum")) {
+        if (replication == null || !QueueType.of(type).replicatesByMajority()) {
             return fields;
         }
         List<ReplicaView> replicas = replication.replicas();

@@ -3,6 +3,7 @@ package io.leveret.node.bridge.federation;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
@@ -53,7 +54,7 @@ public final class UpstreamReader {
             Map.entry("bind-nowait", FLAG),
             Map.entry("keep-origin", FLAG),
             Map.entry("ack-mode", oneOf("on-confirm", "on-publish", "no-ack")),
-            Map.entry("queue-type", oneOf("classic", "quorum")),
+            Map.entry("queue-type", oneOf(QueueType.keywords().toArray(String[]::new))),
             Map.entry("channel-use-mode", oneOf("multiple", "single")),
             Map.entry("resource-cleanup-mode", oneOf("default", "never")));
 
@@ -154,8 +155,9 @@ public final class UpstreamReader {
         Map<String, Object> arguments = new TreeMap<>();
         copyIfPresent(values, "expires", arguments, "x-expires");
         copyIfPresent(values, "message-ttl", arguments, "x-message-ttl");
-        if ("quorum".equals(values.get("queue-type"))) {
-            arguments.put("x-queue-type", "quorum");
+        QueueType queueType = QueueType.of(values.get("queue-type"));
+        if (queueType.replicatesByMajority()) {
+            arguments.put(QueueType.ARGUMENT, queueType.keyword());
         } else {
             copyIfPresent(values, "ha-policy", arguments, "x-ha-policy");
         }

@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.bridge.plan.BridgeException;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.plan.BrokerAddress.InvalidAddressException;
@@ -81,7 +82,8 @@ public final class MigrationPlanner implements Planner {
 
     /** Excludes exclusive queues, which belong to one connection, and streams, which cannot be emptied. */
     private static boolean isMigratable(QueueDefinition queue) {
-        return !queue.isExclusive() && !"stream".equals(queue.arguments().get("x-queue-type"));
+        return !queue.isExclusive()
+                && !QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }
 
     /** Returns the usable addresses, of which one is enough. Release 0.3.0 stored addresses without validation. */

@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.QueueType;
 import java.util.Map;
 
 /**
@@ -45,8 +46,8 @@ public final class DelayQueue {
                 false,
                 false,
                 Map.of(
-                        "x-queue-type",
-                        "quorum",
+                        QueueType.ARGUMENT,
+                        QueueType.DELAY.keyword(),
                         "x-dead-letter-exchange",
                         exchange.name().value(),
                         MARKER_ARGUMENT,

@@ -2,13 +2,13 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * are compared by value regardless of their width.
  */
 public final class EquivalenceCheck {
-    private static final String QUEUE_TYPE = "x-queue-type";
-    private static final String CLASSIC = "classic";
 
     private static final List<String> QUEUE_ARGUMENTS = List.of(
             "x-expires",
@@ -35,36 +33,13 @@ public final class EquivalenceCheck {
             "x-queue-mode",
             "x-queue-version",
             "x-single-active-consumer",
-            QUEUE_TYPE,
+            QueueType.ARGUMENT,
             "x-quorum-initial-group-size",
             "x-queue-leader-locator",
             "x-queue-master-locator",
             "x-delivery-limit");
 
-    private static final Set<String> NOT_FOR_CLASSIC_QUEUES = Set.of(
-            "x-delivery-limit",
-            "x-initial-cluster-size",
-            "x-max-age",
-            "x-max-in-memory-bytes",
-            "x-max-in-memory-length",
-            "x-queue-leader-locator",
-            "x-quorum-initial-group-size",
-            "x-stream-max-segment-size-bytes");
-    private static final Set<String> NOT_FOR_QUORUM_QUEUES = Set.of(
-            "x-initial-cluster-size",
-            "x-max-age",
-            "x-max-priority",
-            "x-queue-master-locator",
-            "x-queue-mode",
-            "x-queue-version",
-            "x-stream-max-segment-size-bytes");
-
     private EquivalenceCheck() {}
-
-    /** Returns the arguments that only apply to other queue types. */
-    public static Set<String> inapplicableArguments(boolean isQuorum) {
-        return isQuorum ? NOT_FOR_QUORUM_QUEUES : NOT_FOR_CLASSIC_QUEUES;
-    }
 
     /** Returns the first difference as the text of a 406 error, or null if there is none. The owner is not compared. */
     public static @Nullable String findDifference(QueueDefinition current, QueueDefinition requested) {
@@ -74,7 +49,7 @@ public final class EquivalenceCheck {
             difference = compareFlag("auto_delete", objectSuffix, current.isAutoDelete(), requested.isAutoDelete());
         }
         for (int i = 0; difference == null && i < QUEUE_ARGUMENTS.size(); i++) {
-            if (!inapplicableArguments(current.isQuorum()).contains(QUEUE_ARGUMENTS.get(i))) {
+            if (!current.type().inapplicableArguments().contains(QUEUE_ARGUMENTS.get(i))) {
                 difference = compareArgument(
                         QUEUE_ARGUMENTS.get(i), objectSuffix, current.arguments(), requested.arguments());
             }
@@ -151,7 +126,7 @@ public final class EquivalenceCheck {
     }
 
     private static boolean isSame(@Nullable Object a, @Nullable Object b) {
-        if (isInteger(a) && isInteger(b)) {
+        if (FieldTableCodec.isInteger(a) && FieldTableCodec.isInteger(b)) {
             return ((Number) Objects.requireNonNull(a)).longValue() == ((Number) Objects.requireNonNull(b)).longValue();
         }
         return Objects.deepEquals(a, b);
@@ -159,11 +134,8 @@ public final class EquivalenceCheck {
 
     /** A missing x-queue-type means classic. */
     private static boolean isSameQueueType(String name, @Nullable Object a, @Nullable Object b) {
-        return name.equals(QUEUE_TYPE)
-                && Objects.requireNonNullElse(a, CLASSIC).equals(Objects.requireNonNullElse(b, CLASSIC));
-    }
-
-    private static boolean isInteger(@Nullable Object value) {
-        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte;
+        String classic = QueueType.CLASSIC.keyword();
+        return name.equals(QueueType.ARGUMENT)
+                && Objects.requireNonNullElse(a, classic).equals(Objects.requireNonNullElse(b, classic));
     }
 }

@@ -4,8 +4,8 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BoundedPattern;
 import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,15 +99,13 @@ public final class PolicyMatcher {
      * {@link EffectivePolicy#mirroring}.
      */
     public EffectivePolicy forQueue(QueueDefinition queue) {
-        if (DelayQueue.isDelayQueue(queue) && DelayQueue.hasMarker(queue)) {
-            // Delay queues ignore policies, because a limit meant for ordinary queues would release messages early.
+        QueueType type = queue.type();
+        if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {
             return new EffectivePolicy(null, null, Map.of(), MirroringPolicy.ofQuorumQueue(queue.arguments()));
         }
         // Mirroring determines the next leader, so every release that applies the log must compute the same.
-        if (queue.isQuorum() || DelayQueue.hasMarker(queue)) {
-            EffectivePolicy effective = resolve(
-                    queue.name().value(),
-                    queue.isQuorum() ? CompiledPolicy::isForQuorumQueues : CompiledPolicy::isForClassicQueues);
+        if (type.replicatesByMajority() || DelayQueue.hasMarker(queue)) {
+            EffectivePolicy effective = resolve(queue.name().value(), compiled -> compiled.queueTypes.contains(type));
             return new EffectivePolicy(
                     effective.policy(),
                     effective.operatorPolicy(),
@@ -122,7 +120,7 @@ public final class PolicyMatcher {
 
     /** Returns the policy for a non-exclusive classic queue with this name. */
     public EffectivePolicy forQueue(String queue) {
-        return resolve(queue, CompiledPolicy::isForClassicQueues);
+        return resolve(queue, compiled -> compiled.queueTypes.contains(QueueType.CLASSIC));
     }
 
     public EffectivePolicy forExchange(String exchange) {
@@ -131,23 +129,18 @@ public final class PolicyMatcher {
 
     /** Returns all policies that match a queue. The first one applies. */
     public List<PolicyDefinition> matchingPolicies(QueueDefinition queue) {
-        if (DelayQueue.isDelayQueue(queue)) {
+        QueueType type = queue.type();
+        if (type.ignoresPolicies()) {
             return List.of();
         }
         List<PolicyDefinition> matching = new ArrayList<>();
         for (CompiledPolicy compiled : policies) {
-            boolean isCovered = queue.isQuorum() ? compiled.isForQuorumQueues() : compiled.isForClassicQueues();
-            if (isCovered && matches(compiled, queue.name().value())) {
+            if (compiled.queueTypes.contains(type)
+                    && matches(compiled, queue.name().value())) {
                 matching.add(compiled.policy);
             }
         }
         return matching;
-    }
-
-    /** Returns whether a policy applies to the classic queues that its pattern matches. */
-    public static boolean isForClassicQueues(PolicyDefinition policy) {
-        return policy.applyTo().coversClassicQueues()
-                && policy.definition().keySet().stream().noneMatch(PolicyKeys.NOT_FOR_CLASSIC_QUEUES::contains);
     }
 
     private EffectivePolicy resolve(String name, Predicate<CompiledPolicy> isApplicable) {
@@ -194,7 +187,9 @@ public final class PolicyMatcher {
                 CompiledPolicy compiled = new CompiledPolicy(
                         policy,
                         PolicyDiagnostics.compilePattern(policy),
-                        isForClassicQueues(policy),
+                        Arrays.stream(QueueType.values())
+                                .filter(type -> type.accepts(policy))
+                                .collect(Collectors.toUnmodifiableSet()),
                         new AtomicBoolean());
                 int index = Collections.binarySearch(
                         compiledPolicies, compiled, Comparator.comparing(CompiledPolicy::policy, PRECEDENCE_ORDER));
@@ -213,9 +208,5 @@ public final class PolicyMatcher {
     }
 
     private record CompiledPolicy(
-            PolicyDefinition policy, BoundedPattern pattern, boolean isForClassicQueues, AtomicBoolean hasWarned) {
-        boolean isForQuorumQueues() {
-            return policy.applyTo().coversQuorumQueues();
-        }
-    }
+            PolicyDefinition policy, BoundedPattern pattern, Set<QueueType> queueTypes, AtomicBoolean hasWarned) {}
 }

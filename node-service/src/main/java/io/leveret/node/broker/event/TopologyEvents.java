@@ -3,6 +3,7 @@ package io.leveret.node.broker.event;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.AuthoredChange;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -58,8 +59,8 @@ final class TopologyEvents {
         fields.put("exclusive", queue.isExclusive());
         fields.put("arguments", EventArgumentFormatter.format(queue.arguments()));
         fields.put("owner_pid", owner == null ? "" : owner.toString());
-        if (queue.isQuorum()) {
-            fields.put("type", "rabbit_quorum_queue");
+        if (queue.type() != QueueType.CLASSIC) {
+            fields.put("type", queue.type().moduleName());
         }
         return fields;
     }

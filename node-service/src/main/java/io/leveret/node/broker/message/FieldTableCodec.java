@@ -43,6 +43,11 @@ public final class FieldTableCodec {
 
     private FieldTableCodec() {}
 
+    /** Returns whether a decoded value is an integer of any width. */
+    public static boolean isInteger(@Nullable Object value) {
+        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte;
+    }
+
     /**
      * Reads the content of a table, without its length.
      *

@@ -2,7 +2,7 @@ package io.leveret.node.broker.queue;
 
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.DelayQueue;
+import io.leveret.model.definition.QueueType;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -54,15 +54,15 @@ public record QueueSettings(
      * {@link PolicyPrecedence} resolves conflicts. All values were validated when they were declared.
      */
     public static QueueSettings of(QueueDefinition queue, Map<String, Object> policy) {
-        return of(queue.arguments(), policy, DelayQueue.isDelayQueue(queue));
+        return of(queue.arguments(), policy, queue.type());
     }
 
     /** Derives the settings of an ordinary queue from the given arguments and policy. */
     public static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy) {
-        return of(arguments, policy, false);
+        return of(arguments, policy, QueueType.declaredBy(arguments));
     }
 
-    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, boolean isDelayQueue) {
+    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, QueueType type) {
         boolean hasDeadLetterExchange =
                 arguments.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
         Object strategy = PolicyPrecedence.value("dead-letter-strategy", arguments, policy);
@@ -77,10 +77,8 @@ public record QueueSettings(
                 limit("expires", arguments, policy),
                 hasDeadLetterExchange,
                 hasDeadLetterExchange && "at-least-once".equals(strategy),
-                "quorum".equals(arguments.get("x-queue-type"))
-                        ? limit("delivery-limit", arguments, policy)
-                        : NOT_COUNTED,
-                isDelayQueue);
+                type.countsDeliveries() ? limit("delivery-limit", arguments, policy) : NOT_COUNTED,
+                type.holdsUntilDue());
     }
 
     private static Overflow overflowOf(@Nullable Object value) {

@@ -5,7 +5,6 @@ import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,7 @@ public record DeadLetterTarget(String exchange, @Nullable String routingKey, boo
                         exchange,
                         validKeyOrNull(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_ROUTING_KEY)),
                         "at-least-once".equals(stringSetting(queue, policy, PolicyKeys.DEAD_LETTER_STRATEGY)),
-                        DelayQueue.isDelayQueue(queue));
+                        queue.type().holdsUntilDue());
     }
 
     /** Returns the routing key, or null if it is missing or too long for a short string. */

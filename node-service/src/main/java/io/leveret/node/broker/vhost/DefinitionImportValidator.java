@@ -4,7 +4,6 @@ import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.exchange.Exchange;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +19,7 @@ public final class DefinitionImportValidator {
      */
     public static Optional<String> validate(QueueDefinition queue) {
         Map<String, Object> applicableArguments = new HashMap<>(queue.arguments());
-        applicableArguments.keySet().removeAll(EquivalenceCheck.inapplicableArguments(queue.isQuorum()));
+        applicableArguments.keySet().removeAll(queue.type().inapplicableArguments());
         return QueueArguments.validate(
                 new QueueDefinition(queue.name(), queue.isDurable(), false, false, applicableArguments));
     }

@@ -3,8 +3,8 @@ package io.leveret.node.broker.vhost;
 import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DelayQueue;
-import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.message.FieldTableCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -27,11 +27,11 @@ final class QueueArguments {
 
     /** Returns an error message if the queue cannot be created. */
     static Optional<String> validate(QueueDefinition queue) {
-        return validate(queue.name(), queue.arguments()).or(() -> validateQuorum(queue));
+        return validate(queue.name(), queue.arguments()).or(() -> validateProperties(queue));
     }
 
-    private static Optional<String> validateQuorum(QueueDefinition queue) {
-        if (!queue.isQuorum()) {
+    private static Optional<String> validateProperties(QueueDefinition queue) {
+        if (!queue.type().replicatesByMajority()) {
             return Optional.empty();
         }
         String property = queue.isExclusive() ? "exclusive-owner" : !queue.isDurable() ? "non-durable" : "";
@@ -73,17 +73,16 @@ final class QueueArguments {
 
     /** Rejects arguments that this queue type does not support, because they would have no effect. */
     private static Optional<String> checkQueueType(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
-        Object type = arguments.get("x-queue-type");
-        boolean isQuorum = "quorum".equals(type);
-        if (type != null && !isQuorum && !type.equals("classic")) {
+        Object keyword = arguments.get(QueueType.ARGUMENT);
+        QueueType type = QueueType.of(keyword);
+        if (keyword != null && !type.hasKeyword(keyword)) {
             return Optional.empty(); // the invalid type is reported by its own rule
         }
         return arguments.keySet().stream()
-                .filter(EquivalenceCheck.inapplicableArguments(isQuorum)::contains)
+                .filter(type.inapplicableArguments()::contains)
                 .sorted()
                 .findFirst()
-                .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type rabbit_"
-                        + (isQuorum ? "quorum" : "classic") + "_queue");
+                .map(name -> "invalid arg '" + name + "' for queue " + queue + " of queue type " + type.moduleName());
     }
 
     private static Map<String, Rule> rules() {
@@ -136,7 +135,7 @@ final class QueueArguments {
         rules.put(
                 "x-queue-leader-locator",
                 oneOf("queue leader locator", "client-local", "balanced", "least-leaders", "random"));
-        rules.put("x-queue-type", oneOf("queue type", "classic", "quorum"));
+        rules.put(QueueType.ARGUMENT, oneOf("queue type", QueueType.keywords().toArray(String[]::new)));
         rules.put("x-consumer-timeout", numberUpTo(Long.MAX_VALUE, ""));
         rules.put("x-delivery-limit", numberUpTo(Long.MAX_VALUE, ""));
         rules.put(
@@ -165,7 +164,7 @@ final class QueueArguments {
     }
 
     private static Optional<String> checkInteger(@Nullable Object value) {
-        return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte
+        return FieldTableCodec.isInteger(value)
                 ? Optional.empty()
                 : Optional.of("\"expected integer, got " + FieldTableCodec.typeName(value) + "\"");
     }

@@ -7,6 +7,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -131,7 +132,7 @@ final class QueueDeclarations {
                 && !requested.isAutoDelete()
                 && !isStandbyQueue(requested);
         if (type != null && usesDefaultType) {
-            arguments.putIfAbsent("x-queue-type", type);
+            arguments.putIfAbsent(QueueType.ARGUMENT, type);
         }
         return new QueueDefinition(
                 name(requested),
@@ -178,7 +179,7 @@ final class QueueDeclarations {
      */
     private static boolean isStreamProbe(QueueDefinition queue) {
         return queue.name().value().equals("nsb.v2.verify-stream-flag-enabled")
-                && "stream".equals(queue.arguments().get("x-queue-type"));
+                && QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }
 
     private static boolean isStandbyQueue(QueueDeclaration requested) {

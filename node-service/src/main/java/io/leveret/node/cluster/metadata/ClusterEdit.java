@@ -161,7 +161,10 @@ public final class ClusterEdit {
                         definitions.policies(vhost).values(),
                         definitions.operatorPolicies(vhost).values()));
         // Format 1 had no quorum queues, and ignored the argument.
-        return (isV1Command && queue.isQuorum() ? matcher.forQueue(name.value()) : matcher.forQueue(queue)).mirroring();
+        return (isV1Command && queue.type().replicatesByMajority()
+                        ? matcher.forQueue(name.value())
+                        : matcher.forQueue(queue))
+                .mirroring();
     }
 
     boolean isDurable(QueueName name) {

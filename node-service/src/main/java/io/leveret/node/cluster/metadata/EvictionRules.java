@@ -105,7 +105,8 @@ public final class EvictionRules {
         QueueDefinition definition = edit.definitions.queue(queue.queue());
         return policy == null || definition == null
                 ? 1
-                : policy.neededInSync(definition.isQuorum(), ClusterImage.dataNodeCount(edit.nodes.values()));
+                : policy.neededInSync(
+                        definition.type().replicatesByMajority(), ClusterImage.dataNodeCount(edit.nodes.values()));
     }
 
     /** Applies the command to each matching queue. While a queue has a leader, all its in-sync replicas are live. */

@@ -55,8 +55,8 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
                     settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
-                mirroring.neededInSync(definition.isQuorum(), dataNodeCount),
-                definition.isQuorum(),
+                mirroring.neededInSync(definition.type().replicatesByMajority(), dataNodeCount),
+                definition.type().replicatesByMajority(),
                 mirroring.isSyncAutomatic(),
                 mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : defaults.syncBatchMessages(),
                 defaults.syncBatchBytes(),

@@ -90,8 +90,9 @@ public record QueueCondition(
     boolean isBelowQuorum(long inSyncCount) {
         MirroringPolicy mirroring = mirroring();
         return mirroring != null
-                && (definition.isQuorum() || mirroring.minInSync() > 1)
-                && inSyncCount < mirroring.neededInSync(definition.isQuorum(), image().dataNodeCount());
+                && (definition.type().replicatesByMajority() || mirroring.minInSync() > 1)
+                && inSyncCount
+                        < mirroring.neededInSync(definition.type().replicatesByMajority(), image().dataNodeCount());
     }
 
     boolean isTemporary() {

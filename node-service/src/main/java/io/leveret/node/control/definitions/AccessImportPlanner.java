@@ -3,6 +3,7 @@ package io.leveret.node.control.definitions;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -143,7 +144,7 @@ final class AccessImportPlanner {
         JsonNode description = vhostField(entry, "description");
         JsonNode tags = vhostField(entry, "tags");
         String configuredType = vhostField(entry, "default_queue_type").asString("");
-        String type = configuredType.equals("stream") ? null : VhostResource.parseQueueType(configuredType);
+        String type = QueueType.STREAM.hasKeyword(configuredType) ? null : VhostResource.parseQueueType(configuredType);
         if (plan.image().vhost(name) == null || !description.isMissingNode() || !tags.isMissingNode()) {
             plan.add(
                     entry,
@@ -157,7 +158,7 @@ final class AccessImportPlanner {
                     new DefinitionChange.SetVhostSettings(
                             name, settings.withTracingAndQueueType(settings.isTraced(), type)));
         }
-        if (configuredType.equals("stream")) {
+        if (QueueType.STREAM.hasKeyword(configuredType)) {
             entry.markChanged("its queues are classic by default, because Leveret does not support streams");
         }
     }

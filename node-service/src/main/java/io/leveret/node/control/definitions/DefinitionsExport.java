@@ -7,6 +7,7 @@ import io.leveret.model.definition.Creator;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.DefinitionsView;
 import io.leveret.model.view.DefinitionsView.ExportedBinding;
@@ -168,7 +169,7 @@ public final class DefinitionsExport {
         if (queue.isDurable()
                 && !queue.isAutoDelete()
                 && image.vhostSettings(queue.name().vhost()).defaultQueueType() != null) {
-            arguments.putIfAbsent("x-queue-type", "classic");
+            arguments.putIfAbsent(QueueType.ARGUMENT, QueueType.CLASSIC.keyword());
         }
         return arguments;
     }

@@ -47,7 +47,8 @@ final class ImportNotes {
 
     static void checkQueueArguments(ImportEntry entry, QueueDefinition queue) {
         for (String name : queue.arguments().keySet()) {
-            if (QUORUM_ONLY_ARGUMENTS.contains(name) && !queue.isQuorum()) {
+            if (QUORUM_ONLY_ARGUMENTS.contains(name)
+                    && queue.type().inapplicableArguments().contains(name)) {
                 addNoEffectNote(entry, name, "this is not a quorum queue");
             } else if (name.startsWith("x-")) {
                 addNoEffectNote(entry, name, INEFFECTIVE_KEYS.get(name.substring(2)));

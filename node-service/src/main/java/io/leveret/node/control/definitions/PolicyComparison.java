@@ -7,6 +7,7 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
@@ -75,15 +76,16 @@ final class PolicyComparison {
         boolean isCertain = regularCandidates.size() < 2 && operatorCandidates.size() < 2;
 
         List<String> sentences = new ArrayList<>();
-        if (!queue.isQuorum() && isMirrored(sourcePolicy.mirroring()) && !isMirrored(localPolicy.mirroring())) {
+        if (!queue.type().replicatesByMajority()
+                && isMirrored(sourcePolicy.mirroring())
+                && !isMirrored(localPolicy.mirroring())) {
             sentences.add(isCertain ? "it loses its mirrors" : "it may lose its mirrors");
         } else {
             addMissingReplicas(sentences, localPolicy.mirroring(), sourceQueue);
         }
         sentences.addAll(causes);
         if (!causes.isEmpty() && isCertain) {
-            sentences.add(
-                    describeKeyDifferences(sourcePolicy.definition(), localPolicy.definition(), queue.isQuorum()));
+            sentences.add(describeKeyDifferences(sourcePolicy.definition(), localPolicy.definition(), queue.type()));
         }
         return sentences.isEmpty() ? null : joinSentences(sentences);
     }
@@ -128,7 +130,7 @@ final class PolicyComparison {
                             group,
                             sourceCandidates,
                             localName == null ? null : group.local.get(localName),
-                            queue.isQuorum()));
+                            queue.type()));
         }
     }
 
@@ -136,30 +138,26 @@ final class PolicyComparison {
             PolicyGroup group,
             List<PolicyDefinition> sourceCandidates,
             @Nullable PolicyDefinition localPolicy,
-            boolean isQuorum) {
+            QueueType type) {
         for (PolicyDefinition candidate : sourceCandidates) {
             if (!candidate.equals(group.local.get(candidate.name()))) {
                 return "'" + candidate.name() + "' cannot be imported. Correct it first";
             }
             for (String key : candidate.definition().keySet()) {
-                if (!isQuorum && PolicyKeys.NOT_FOR_CLASSIC_QUEUES.contains(key)) {
-                    return "Leveret skips a policy with " + key + " for classic queues. Remove that key";
+                if (type.inapplicablePolicyKeys().contains(key)) {
+                    return "Leveret skips a policy with " + key + " for " + type.keyword() + " queues. Remove that key";
                 }
             }
         }
         if (localPolicy == null || !localPolicy.equals(group.source.find(localPolicy.name()))) {
             return "this cluster has policies that the source lacks. Narrow their patterns, or delete them";
         }
-        String keys = SourcePolicies.unsupportedKeys(localPolicy, isQuorum);
+        String keys = SourcePolicies.unsupportedKeys(localPolicy, type);
         if (keys.isEmpty()) {
             return "they have the same priority, and Leveret takes the first by name. Give them different priorities";
         }
         return "RabbitMQ skips a policy with %s for %s queues. Set apply-to of '%s' to %s"
-                .formatted(
-                        keys,
-                        isQuorum ? "quorum" : "classic",
-                        localPolicy.name(),
-                        SourcePolicies.narrowerApplyTo(localPolicy, isQuorum));
+                .formatted(keys, type.keyword(), localPolicy.name(), SourcePolicies.narrowerApplyTo(localPolicy, type));
     }
 
     /**
@@ -196,10 +194,10 @@ final class PolicyComparison {
     }
 
     private static String describeKeyDifferences(
-            Map<String, Object> sourceDefinition, Map<String, Object> localDefinition, boolean isQuorum) {
+            Map<String, Object> sourceDefinition, Map<String, Object> localDefinition, QueueType type) {
         Set<String> keys = new TreeSet<>(sourceDefinition.keySet());
         keys.addAll(localDefinition.keySet());
-        keys.removeIf(key -> (isQuorum && key.startsWith("ha-"))
+        keys.removeIf(key -> (type.replicatesByMajority() && key.startsWith("ha-"))
                 || Objects.equals(sourceDefinition.get(key), localDefinition.get(key)));
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }

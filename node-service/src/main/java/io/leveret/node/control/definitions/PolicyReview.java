@@ -5,6 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
@@ -134,24 +135,25 @@ final class PolicyReview {
         }
         List<QueueDefinition> queues = queuesByPolicy.getOrDefault(policy.name(), List.of());
         List<String> sentences = new ArrayList<>();
-        for (boolean isQuorum : List.of(false, true)) {
-            String keys = SourcePolicies.unsupportedKeys(policy, isQuorum);
+        for (QueueType type : QueueType.DECLARABLE) {
+            String keys = SourcePolicies.unsupportedKeys(policy, type);
             List<String> names = queues.stream()
-                    .filter(queue -> queue.isQuorum() == isQuorum)
+                    .filter(queue -> QueueType.declaredBy(queue.arguments()) == type)
                     .map(queue -> queue.name().value())
                     .toList();
-            String outrankedPolicy =
-                    isQuorum || keys.isEmpty() ? null : findOutrankedMirroringPolicy(policy, policiesByName);
+            String outrankedPolicy = type.replicatesByMajority() || keys.isEmpty()
+                    ? null
+                    : findOutrankedMirroringPolicy(policy, policiesByName);
             if (!keys.isEmpty() && (!names.isEmpty() || outrankedPolicy != null)) {
                 sentences.add("RabbitMQ skips it for %s queues because of %s, but here it applies to %s%s. %s"
                         .formatted(
-                                isQuorum ? "quorum" : "classic",
+                                type.keyword(),
                                 keys,
                                 names.isEmpty() ? "those that match" : describeQueues(names),
                                 outrankedPolicy == null
                                         ? ""
                                         : ", and outranks the mirroring policy '" + outrankedPolicy + "'",
-                                "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, isQuorum)));
+                                "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, type)));
             }
         }
         return sentences.isEmpty() ? null : String.join(". ", sentences);
@@ -160,12 +162,12 @@ final class PolicyReview {
     /** Returns the name of a mirroring policy that the given policy outranks on classic queues, or null. */
     private static @Nullable String findOutrankedMirroringPolicy(
             PolicyDefinition policy, Map<String, PolicyDefinition> policiesByName) {
-        if (!PolicyMatcher.isForClassicQueues(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {
+        if (!QueueType.CLASSIC.accepts(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {
             return null;
         }
         return policiesByName.values().stream()
-                .filter(other -> PolicyMatcher.isForClassicQueues(other)
-                        && other.definition().containsKey(PolicyKeys.HA_MODE))
+                .filter(other ->
+                        QueueType.CLASSIC.accepts(other) && other.definition().containsKey(PolicyKeys.HA_MODE))
                 .filter(other -> PolicyMatcher.PRECEDENCE_ORDER.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()

@@ -5,6 +5,7 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKeys;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.control.http.Json;
 import java.util.Collection;
@@ -79,17 +80,19 @@ final class SourcePolicies {
     }
 
     /** Returns the comma-separated keys that make RabbitMQ skip the policy for this queue type; empty if none. */
-    static String unsupportedKeys(PolicyDefinition policy, boolean isQuorum) {
+    static String unsupportedKeys(PolicyDefinition policy, QueueType type) {
         return policy.definition().keySet().stream()
-                .filter((isQuorum ? UNSUPPORTED_FOR_QUORUM : UNSUPPORTED_FOR_CLASSIC)::contains)
+                .filter((type == QueueType.CLASSIC ? UNSUPPORTED_FOR_CLASSIC : UNSUPPORTED_FOR_QUORUM)::contains)
                 .sorted()
                 .collect(Collectors.joining(", "));
     }
 
     /** Returns the {@code apply-to} value that excludes the queue type for which RabbitMQ skips the policy. */
-    static String narrowerApplyTo(PolicyDefinition policy, boolean isQuorum) {
-        boolean isUnsupportedByBoth = !unsupportedKeys(policy, !isQuorum).isEmpty();
-        return (isUnsupportedByBoth ? ApplyTo.STREAMS : isQuorum ? ApplyTo.CLASSIC_QUEUES : ApplyTo.QUORUM_QUEUES)
+    static String narrowerApplyTo(PolicyDefinition policy, QueueType type) {
+        boolean isClassic = type == QueueType.CLASSIC;
+        boolean isUnsupportedByBoth = !unsupportedKeys(policy, isClassic ? QueueType.QUORUM : QueueType.CLASSIC)
+                .isEmpty();
+        return (isUnsupportedByBoth ? ApplyTo.STREAMS : isClassic ? ApplyTo.QUORUM_QUEUES : ApplyTo.CLASSIC_QUEUES)
                 .word();
     }
 
@@ -107,7 +110,7 @@ final class SourcePolicies {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()
                 .map(policy -> Objects.requireNonNull(byName.get(policy.name())))
                 .filter(policy ->
-                        isLeveret || unsupportedKeys(policy, queue.isQuorum()).isEmpty())
+                        isLeveret || unsupportedKeys(policy, queue.type()).isEmpty())
                 .toList();
         List<PolicyDefinition> highestPriority = matching.stream()
                 .takeWhile(policy -> policy.priority() == matching.get(0).priority())

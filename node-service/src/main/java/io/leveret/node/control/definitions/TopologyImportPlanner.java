@@ -9,6 +9,7 @@ import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.vhost.DefinitionImportValidator;
@@ -21,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Plans the queues, exchanges and bindings of a definitions file. Not thread-safe. */
 final class TopologyImportPlanner {
-    private static final String QUEUE_TYPE = "x-queue-type";
 
     private final ImportPlan plan;
 
@@ -41,7 +41,7 @@ final class TopologyImportPlanner {
             entry.skip("the name belongs to an internal queue of the broker");
             return;
         }
-        if ("stream".equals(queue.arguments().get(QUEUE_TYPE))) {
+        if (QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT))) {
             entry.skip(
                     "Leveret does not support streams, and a queue in its place would not let consumers replay messages");
             return;
@@ -51,7 +51,7 @@ final class TopologyImportPlanner {
                 entry,
                 new DefinitionChange.DeclareQueue(queue, null),
                 plan.image().queue(queue.name()) != null);
-        if (queue.isQuorum()) {
+        if (queue.type().replicatesByMajority()) {
             entry.markChanged(
                     "a quorum queue is a mirrored queue here: it needs no policy, and confirms need most of its copies");
         }
@@ -67,13 +67,13 @@ final class TopologyImportPlanner {
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
         boolean isAutoDelete = QueueResource.flag(entry.json(), "auto_delete");
         Map<String, Object> arguments = new LinkedHashMap<>(entry.arguments());
-        arguments.remove(QUEUE_TYPE, "undefined");
+        arguments.remove(QueueType.ARGUMENT, "undefined");
         String type = entry.optionalString("type");
         String defaultType = plan.image().vhostSettings(name.vhost()).defaultQueueType();
-        if (type.equals("quorum") || type.equals("stream")) {
-            arguments.putIfAbsent(QUEUE_TYPE, type);
+        if (QueueType.QUORUM.hasKeyword(type) || QueueType.STREAM.hasKeyword(type)) {
+            arguments.putIfAbsent(QueueType.ARGUMENT, type);
         } else if (defaultType != null && isDurable && !isAutoDelete) {
-            arguments.putIfAbsent(QUEUE_TYPE, defaultType);
+            arguments.putIfAbsent(QueueType.ARGUMENT, defaultType);
         }
         return new QueueDefinition(name, isDurable, false, isAutoDelete, Collections.unmodifiableMap(arguments));
     }

@@ -2,6 +2,7 @@ package io.leveret.node.control.migration;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.MigrationView.RemainingClient;
 import io.leveret.node.bridge.RemoteConnections;
 import io.leveret.node.bridge.RemoteConnections.Endpoint;
@@ -128,7 +129,7 @@ final class RemoteBacklogScanner {
         }
         return toBacklog(
                 queue,
-                stringField(queue, "type").equals("quorum")
+                QueueType.QUORUM.hasKeyword(stringField(queue, "type"))
                         ? remoteQueues.confirmEmpty(stringField(queue, NAME))
                         : length);
     }

@@ -6,6 +6,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueGroup;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -42,7 +43,7 @@ public final class QueueGroups {
             boolean isDurable,
             boolean isExclusive,
             boolean isAutoDelete,
-            boolean isQuorum,
+            QueueType type,
             @Nullable Object quorumSize,
             Set<String> arguments) {
         static Flags of(QueueDefinition queue) {
@@ -51,7 +52,7 @@ public final class QueueGroups {
                     queue.isDurable(),
                     queue.isExclusive(),
                     queue.isAutoDelete(),
-                    queue.isQuorum(),
+                    queue.type(),
                     queue.arguments().get("x-quorum-initial-group-size"),
                     queue.arguments().keySet());
         }

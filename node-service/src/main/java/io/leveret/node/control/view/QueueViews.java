@@ -108,7 +108,7 @@ public final class QueueViews {
         return new QueueView(
                 queue.name().value(),
                 queue.name().vhost().value(),
-                queue.isQuorum() ? "quorum" : "classic",
+                queue.type().keyword(),
                 queue.isDurable(),
                 queue.isExclusive(),
                 queue.isAutoDelete(),

@@ -99,7 +99,7 @@ public final class RoutingGraph {
             return exchange == null ? null : exchange.type();
         }
         QueueDefinition queue = image.queues(vhost).get(vertex.name());
-        return queue == null ? null : queue.isQuorum() ? "quorum" : "classic";
+        return queue == null ? null : queue.type().keyword();
     }
 
     List<Hop> outgoing(Destination vertex) {

@@ -5,7 +5,6 @@ import io.leveret.model.NodeName;
 import io.leveret.model.PercentEncoding;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -141,7 +140,7 @@ public final class BackupResource {
             throw ControlApiException.unavailable("too many large requests are in progress");
         }
         QueueDefinition definition = context.store().image().queue(queue.queue());
-        boolean isDelayQueue = definition != null && DelayQueue.isDelayQueue(definition);
+        boolean isDelayQueue = definition != null && definition.type().holdsUntilDue();
         return HandlerResponse.ok(new Page(
                 page.messages().stream()
                         .map(message -> toBackupMessage(

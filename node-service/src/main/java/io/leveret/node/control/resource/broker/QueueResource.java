@@ -273,7 +273,9 @@ public final class QueueResource {
             throw ControlApiException.badRequest(List.of("unknown", action));
         }
         QueueDefinition queue = resources.context().store().image().queue(name);
-        if (action.equals(QueueAction.CANCEL_SYNC) && queue != null && queue.isQuorum()) {
+        if (action.equals(QueueAction.CANCEL_SYNC)
+                && queue != null
+                && queue.type().replicatesByMajority()) {
             throw ControlApiException.badRequest(
                     "quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
         }

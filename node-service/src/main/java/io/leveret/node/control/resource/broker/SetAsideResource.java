@@ -6,7 +6,6 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.SetAsideSummary;
 import io.leveret.model.view.SetAsideView;
 import io.leveret.node.broker.definitions.DefinitionChange;
-import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -159,7 +158,7 @@ public final class SetAsideResource {
                 throw ControlApiException.badRequest("vhost '" + name.vhost()
                         + "' does not exist. Add it, or name another queue with --vhost and --queue");
             }
-            if (original != null && DelayQueue.isDelayQueue(original)) {
+            if (original != null && original.type().holdsUntilDue()) {
                 throw ControlApiException.badRequest(
                         "the messages belong to a delayed-message exchange that does not exist. Declare it first");
             }
@@ -200,7 +199,7 @@ public final class SetAsideResource {
                 >>> 2;
         QueueDefinition original = setAsideQueue.queue();
         boolean isDelayed = original != null
-                && DelayQueue.isDelayQueue(original)
+                && original.type().holdsUntilDue()
                 && original.name().equals(queue.queue());
         String path = PercentEncoding.path(
                 "backup", queue.queue().vhost().value(), queue.queue().value(), "restore");

@@ -4,6 +4,7 @@ import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
@@ -203,13 +204,12 @@ public final class VhostResource {
 
     /** Parses a default queue type from a request or a definitions file; null if none is specified. */
     public static @Nullable String parseQueueType(String type) {
-        return switch (type) {
-            case "classic", "quorum" -> type;
-            case "", "undefined" -> null;
-            default ->
-                throw ControlApiException.badRequest(
-                        "the default queue type must be classic or quorum, and is " + type);
-        };
+        if (QueueType.keywords().contains(type)) {
+            return type;
+        } else if (type.isEmpty() || type.equals("undefined")) {
+            return null;
+        }
+        throw ControlApiException.badRequest("the default queue type must be classic or quorum, and is " + type);
     }
 
     private static VhostName parseVhostName(String name) {

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.cluster;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.BrokenLink;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.NodeFigures;
@@ -316,6 +317,8 @@ public final class HealthResource {
                 "vhost",
                 vhost,
                 "type",
-                queue.isQuorum() ? "rabbit_quorum_queue" : "classic");
+                queue.type() == QueueType.CLASSIC
+                        ? queue.type().keyword()
+                        : queue.type().moduleName());
     }
 }

@@ -1,0 +1,161 @@
+package io.leveret.model.definition;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The types of queue, each with its arguments, policies, and replication and delivery rules. Raft commands depend on
+ * these rules, so changing one for an existing type is a format change.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the sets are immutable, and the predicates stateless
+public enum QueueType {
+    CLASSIC(
+            "classic",
+            Set.of(
+                    "x-delivery-limit",
+                    "x-initial-cluster-size",
+                    "x-max-age",
+                    "x-max-in-memory-bytes",
+                    "x-max-in-memory-length",
+                    "x-queue-leader-locator",
+                    "x-quorum-initial-group-size",
+                    "x-stream-max-segment-size-bytes"),
+            ApplyTo::coversClassicQueues,
+            PolicyKeys.NOT_FOR_CLASSIC_QUEUES),
+
+    QUORUM(
+            "quorum",
+            Set.of(
+                    "x-initial-cluster-size",
+                    "x-max-age",
+                    "x-max-priority",
+                    "x-queue-master-locator",
+                    "x-queue-mode",
+                    "x-queue-version",
+                    "x-stream-max-segment-size-bytes"),
+            ApplyTo::coversQuorumQueues,
+            Set.of(),
+            Rule.REPLICATES_BY_MAJORITY,
+            Rule.COUNTS_DELIVERIES),
+
+    /** The internal queue of a delayed-message exchange. It is stored and listed as a quorum queue. */
+    DELAY(
+            QUORUM.keyword,
+            QUORUM.inapplicableArguments,
+            QUORUM.policyScope,
+            QUORUM.inapplicablePolicyKeys,
+            Rule.REPLICATES_BY_MAJORITY,
+            Rule.COUNTS_DELIVERIES,
+            Rule.HOLDS_UNTIL_DUE,
+            Rule.IGNORES_POLICIES),
+
+    /** Recognised in declarations and imports, but unsupported: no queue has this type. */
+    STREAM("stream", Set.of(), applyTo -> false, Set.of());
+
+    /** The queue argument that selects the type. */
+    public static final String ARGUMENT = "x-queue-type";
+
+    /** The types that clients may declare. */
+    public static final List<QueueType> DECLARABLE = List.of(CLASSIC, QUORUM);
+
+    private enum Rule {
+        REPLICATES_BY_MAJORITY,
+        COUNTS_DELIVERIES,
+        HOLDS_UNTIL_DUE,
+        IGNORES_POLICIES
+    }
+
+    private final String keyword;
+    private final Set<String> inapplicableArguments;
+    private final Predicate<ApplyTo> policyScope;
+    private final Set<String> inapplicablePolicyKeys;
+    private final Set<Rule> rules;
+
+    QueueType(
+            String keyword,
+            Set<String> inapplicableArguments,
+            Predicate<ApplyTo> policyScope,
+            Set<String> inapplicablePolicyKeys,
+            Rule... rules) {
+        this.keyword = keyword;
+        this.inapplicableArguments = inapplicableArguments;
+        this.policyScope = policyScope;
+        this.inapplicablePolicyKeys = inapplicablePolicyKeys;
+        this.rules = Set.of(rules);
+    }
+
+    /** Returns the declarable type for a keyword. Any other value means classic: early releases stored it unchecked. */
+    public static QueueType of(@Nullable Object keyword) {
+        return QUORUM.hasKeyword(keyword) ? QUORUM : CLASSIC;
+    }
+
+    /** Returns the declarable type that a queue's arguments select. */
+    public static QueueType declaredBy(Map<String, ? extends @Nullable Object> arguments) {
+        return of(arguments.get(ARGUMENT));
+    }
+
+    /** Returns the keywords of the {@link #DECLARABLE} types. */
+    public static List<String> keywords() {
+        return DECLARABLE.stream().map(QueueType::keyword).toList();
+    }
+
+    /** Returns the name used in arguments, JSON and settings. */
+    public String keyword() {
+        return keyword;
+    }
+
+    public boolean hasKeyword(@Nullable Object value) {
+        return keyword.equals(value);
+    }
+
+    /** Returns the name that RabbitMQ uses in errors and events, such as {@code rabbit_quorum_queue}. */
+    public String moduleName() {
+        return "rabbit_" + keyword + "_queue";
+    }
+
+    /** Returns the arguments that only apply to other types. */
+    public Set<String> inapplicableArguments() {
+        return inapplicableArguments;
+    }
+
+    /** Returns the keys that prevent a policy from matching queues of this type. */
+    public Set<String> inapplicablePolicyKeys() {
+        return inapplicablePolicyKeys;
+    }
+
+    public boolean isCoveredBy(ApplyTo applyTo) {
+        return policyScope.test(applyTo);
+    }
+
+    /** Returns whether a policy's {@code apply-to} and keys allow it to match queues of this type. */
+    public boolean accepts(PolicyDefinition policy) {
+        return isCoveredBy(policy.applyTo())
+                && policy.definition().keySet().stream().noneMatch(inapplicablePolicyKeys::contains);
+    }
+
+    /** Whether even accepted policies are ignored, because a limit would release delayed messages early. */
+    public boolean ignoresPolicies() {
+        return rules.contains(Rule.IGNORES_POLICIES);
+    }
+
+    /**
+     * Whether the replicas follow {@link MirroringPolicy#ofQuorumQueue} instead of ha-* keys. Such a queue must be
+     * durable and not exclusive, persists every message, and needs a majority in sync to accept a publish.
+     */
+    public boolean replicatesByMajority() {
+        return rules.contains(Rule.REPLICATES_BY_MAJORITY);
+    }
+
+    /** Whether requeues are counted, so that a delivery limit applies. */
+    public boolean countsDeliveries() {
+        return rules.contains(Rule.COUNTS_DELIVERIES);
+    }
+
+    /** Whether each message leaves when its delay has elapsed, even from the middle of the queue. */
+    public boolean holdsUntilDue() {
+        return rules.contains(Rule.HOLDS_UNTIL_DUE);
+    }
+}
