@@ -4,6 +4,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.Json;
 import io.leveret.ctl.command.ValueFormatter;
+import io.leveret.model.Digests;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -15,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -105,7 +105,7 @@ public final class BackupDirectory {
 
     /** Writes a file with one JSON value per line. */
     public void write(String name, Iterator<?> values) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Digests.sha256();
         try (FileChannel file = newFile(name)) {
             OutputStream out = new DigestOutputStream(Channels.newOutputStream(file), digest);
             while (values.hasNext()) {
@@ -199,7 +199,7 @@ public final class BackupDirectory {
         if (!name.matches("[\\w.-]+") || !Files.isRegularFile(directory.resolve(name))) {
             throw invalidBackup(name + " is missing");
         }
-        MessageDigest digest = sha256();
+        MessageDigest digest = Digests.sha256();
         Files.copy(directory.resolve(name), new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         if (!HexFormat.of().formatHex(digest.digest()).equals(checksums.get(name))) {
             throw invalidBackup(name + " does not match its checksum");
@@ -233,14 +233,6 @@ public final class BackupDirectory {
             }
         } catch (JacksonException e) {
             throw new IOException(queue.file() + " cannot be read", e);
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
         }
     }
 }

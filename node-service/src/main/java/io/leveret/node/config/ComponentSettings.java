@@ -1,5 +1,6 @@
 package io.leveret.node.config;
 
+import io.leveret.model.Digests;
 import io.leveret.model.MemberAddress;
 import io.leveret.node.amqp.server.AmqpServerConfig;
 import io.leveret.node.clients.ClientProtocol;
@@ -28,8 +29,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -184,12 +183,7 @@ public record ComponentSettings(
      */
     private String clusterName(String purpose) {
         byte[] input = ("leveret " + purpose + " " + clusterSecret()).getBytes(StandardCharsets.UTF_8);
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(input);
-            return "leveret-" + HexFormat.of().formatHex(digest, 0, CLUSTER_NAME_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return "leveret-" + HexFormat.of().formatHex(Digests.sha256().digest(input), 0, CLUSTER_NAME_BYTES);
     }
 
     /**

@@ -1,11 +1,9 @@
 package io.leveret.model.control;
 
+import io.leveret.model.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signs requests to the control API with the cluster's secret, and checks such signatures. The secret itself is never
@@ -44,16 +42,15 @@ public final class ControlSignature {
     public static final long SKEW_MILLIS_MAX = 60_000;
 
     private static final String SCHEME = "leveret-control-1";
-    private static final String ALGORITHM = "HmacSHA256";
 
-    private final SecretKeySpec key;
+    private final byte[] key;
 
     /** @throws IllegalArgumentException when the secret is empty */
     public ControlSignature(String secret) {
         if (secret.isBlank()) {
             throw new IllegalArgumentException("the cluster's secret is empty");
         }
-        this.key = new SecretKeySpec(secret.strip().getBytes(StandardCharsets.UTF_8), ALGORITHM);
+        this.key = secret.strip().getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -64,7 +61,7 @@ public final class ControlSignature {
 
     /** Returns the digest of a body, as sent in {@link #BODY_HEADER}. */
     public static String digest(byte[] body) {
-        return base64(sha256(body));
+        return base64(Digests.sha256().digest(body));
     }
 
     /** Returns the signature of a request, as sent in {@link #SIGNATURE_HEADER}. */
@@ -82,7 +79,7 @@ public final class ControlSignature {
                 request.millis(),
                 request.nonce(),
                 digest);
-        return base64(hmac(text.getBytes(StandardCharsets.UTF_8)));
+        return base64(Digests.hmacSha256(key).doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns whether the signature is valid, using a constant-time comparison. */
@@ -104,25 +101,7 @@ public final class ControlSignature {
      */
     public String vouch(String nonce, byte[] certificate) {
         String text = String.join("\n", "leveret-certificate-1", nonce, digest(certificate));
-        return base64(hmac(text.getBytes(StandardCharsets.UTF_8)));
-    }
-
-    private byte[] hmac(byte[] text) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            return mac.doFinal(text);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
-        }
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return base64(Digests.hmacSha256(key).doFinal(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String base64(byte[] bytes) {

@@ -1,11 +1,10 @@
 package io.leveret.node.cluster.peer;
 
+import io.leveret.model.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The proof that a node has the cluster secret: HMAC-SHA256 over the node's role, the format version, both nonces and
@@ -28,19 +27,14 @@ record PeerProof(int version, byte[] initiatorNonce, byte[] acceptorNonce, Strin
     }
 
     private byte[] compute(byte[] secret, String role) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(secret, "HmacSHA256"));
-            addField(mac, role.getBytes(StandardCharsets.UTF_8));
-            addField(mac, ByteBuffer.allocate(4).putInt(version).array());
-            addField(mac, initiatorNonce);
-            addField(mac, acceptorNonce);
-            addField(mac, initiator.getBytes(StandardCharsets.UTF_8));
-            addField(mac, acceptor.getBytes(StandardCharsets.UTF_8));
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", e);
-        }
+        Mac mac = Digests.hmacSha256(secret);
+        addField(mac, role.getBytes(StandardCharsets.UTF_8));
+        addField(mac, ByteBuffer.allocate(4).putInt(version).array());
+        addField(mac, initiatorNonce);
+        addField(mac, acceptorNonce);
+        addField(mac, initiator.getBytes(StandardCharsets.UTF_8));
+        addField(mac, acceptor.getBytes(StandardCharsets.UTF_8));
+        return mac.doFinal();
     }
 
     /** Adds a length-prefixed field, so that different field lists never produce the same bytes. */

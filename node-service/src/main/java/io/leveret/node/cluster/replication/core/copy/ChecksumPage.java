@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.replication.core.copy;
 
+import io.leveret.model.Digests;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -11,7 +12,6 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -55,12 +55,7 @@ public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId l
 
     /** Computes the checksums. Reads every byte, so it must not run on an event loop. */
     public QueueCopyResponse.Checksums toResponse(long incarnation, List<MessageCopy> copies) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Digests.sha256();
         return new QueueCopyResponse.Checksums(
                 incarnation,
                 to,
