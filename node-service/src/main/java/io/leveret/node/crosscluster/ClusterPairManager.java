@@ -5,77 +5,49 @@ import io.leveret.model.view.StandbyView;
 import io.leveret.model.view.VerificationView;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
-import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
-import io.leveret.node.cluster.metadata.MetadataListener;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Manages the interactions of a cluster pair other than replication: status reports and content verification. The node
  * that owns a vhost's replication link also runs its {@link PairMonitor}. Thread-safe.
  */
-public final class ClusterPairManager implements MetadataListener, AutoCloseable {
-    private final LinkServices services;
+public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     private final LinkServer linkServer;
     private final ReplicationLinks links;
     private final RemoteClusterStatusCache statusCache = new RemoteClusterStatusCache();
     private final PairServer server;
-    private final Map<VhostName, PairMonitor> monitors = new HashMap<>();
-    private boolean isServing;
 
     public ClusterPairManager(LinkServices services, LinkServer linkServer, ReplicationLinks links) {
-        this.services = services;
+        super(services);
         this.linkServer = linkServer;
         this.links = links;
         this.server = new PairServer(services, statusCache);
     }
 
-    /** Called once this node serves clients. */
-    public synchronized void start() {
-        isServing = true;
-        services.store().addListener(this);
-        reconcile();
-    }
-
     @Override
-    public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
-        if (delta.isReload()
-                || delta.definitions().hasParameters()
-                || !delta.definitions().vhostsDeleted().isEmpty()
-                || !delta.nodes().isEmpty()) {
-            reconcile();
-        }
-    }
-
-    private synchronized void reconcile() {
-        ClusterImage image = services.store().cluster();
+    void reconcile(ClusterImage image) {
         DefinitionsImage definitions = image.definitions();
         statusCache.retainVhosts(vhost ->
                 definitions.vhost(vhost) != null && definitions.role(vhost) != VhostReplicationState.Role.PASSIVE);
-        Set<VhostName> ownedVhosts = definitions.internal().replications().keySet().stream()
-                .filter(vhost -> isServing && services.store().localNode().equals(ReplicationLinks.owner(image, vhost)))
-                .collect(Collectors.toSet());
-        for (VhostName vhost : Set.copyOf(monitors.keySet())) {
-            if (!ownedVhosts.remove(vhost)) {
-                Objects.requireNonNull(monitors.remove(vhost)).stop();
-            }
-        }
-        for (VhostName vhost : ownedVhosts) {
-            PairMonitor monitor = new PairMonitor(new LocalVhost(services, vhost), statusCache, () -> {
-                StandbyView view = links.localStatus(vhost);
-                return view == null ? null : view.link();
-            });
-            monitors.put(vhost, monitor);
-            monitor.start();
-        }
+        super.reconcile(image);
+    }
+
+    @Override
+    Stream<VhostName> eligibleVhosts(ClusterImage image) {
+        return image.definitions().internal().replications().keySet().stream();
+    }
+
+    @Override
+    PairMonitor newTask(VhostName vhost) {
+        return new PairMonitor(new LocalVhost(services, vhost), statusCache, () -> {
+            StandbyView view = links.localStatus(vhost);
+            return view == null ? null : view.link();
+        });
     }
 
     /** Handles any request from another cluster. The stage never fails: errors are encoded as a refusal. */
@@ -114,7 +86,7 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
     }
 
     /**
-     * Runs one verification step. Must be called on the {@link ReplicationLinks#owner}, and blocks for a few seconds.
+     * Runs one verification step. Must be called on the {@link #owner}, and blocks for a few seconds.
      *
      * @param queue null for all queues
      * @param cursor the cursor returned by the previous step, or null for the first step
@@ -129,8 +101,7 @@ public final class ClusterPairManager implements MetadataListener, AutoCloseable
 
     @Override
     public synchronized void close() {
-        isServing = false;
-        reconcile();
+        super.close();
         server.close();
     }
 }

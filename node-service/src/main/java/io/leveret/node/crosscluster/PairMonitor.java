@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * queues have consumers. An active vhost checks whether the remote side is also active, and stores its federation name.
  * Thread-safe.
  */
-final class PairMonitor {
+final class PairMonitor implements VhostTaskManager.Task {
     private static final Logger LOG = LoggerFactory.getLogger(PairMonitor.class);
     private static final long STEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -59,11 +59,13 @@ final class PairMonitor {
         this.linkState = linkState;
     }
 
-    void start() {
+    @Override
+    public void start() {
         thread.execute(this::step);
     }
 
-    void stop() {
+    @Override
+    public void stop() {
         isStopped = true;
         thread.execute(this::disconnect);
         thread.close();

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one passive vhost's replication rounds on a dedicated thread, reconnecting on failure. Thread-safe. */
-final class ReplicationLink {
+final class ReplicationLink implements VhostTaskManager.Task {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationLink.class);
 
     /** Pause between rounds. The lag is about two rounds, and each round visits every queue. */
@@ -57,12 +57,14 @@ final class ReplicationLink {
         this.switchover = new Switchover(local);
     }
 
-    void start() {
+    @Override
+    public void start() {
         thread.execute(this::step);
     }
 
     /** Stops the link without waiting for the round in progress. */
-    void stop() {
+    @Override
+    public void stop() {
         isStopped = true;
         thread.execute(this::disconnect);
 

@@ -14,7 +14,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.crosscluster.LinkException;
-import io.leveret.node.crosscluster.ReplicationLinks;
+import io.leveret.node.crosscluster.VhostTaskManager;
 import io.leveret.node.runtime.Interruption;
 import io.leveret.node.runtime.Pause;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class StandbyChecksResource {
             throw ControlApiException.badRequest("queue must have 1 to 255 bytes");
         }
         ClusterImage image = resources.requireVhost(vhost);
-        NodeName owner = ReplicationLinks.owner(image, vhost);
+        NodeName owner = VhostTaskManager.owner(image, vhost);
         if (image.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE || owner == null) {
             throw ControlApiException.badRequest(
                     "vhost '" + vhost + "' is not passive here. Run 'standby verify' on the passive cluster");

@@ -16,7 +16,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.crosscluster.LinkException;
-import io.leveret.node.crosscluster.ReplicationLinks;
+import io.leveret.node.crosscluster.VhostTaskManager;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
@@ -110,7 +110,7 @@ public final class StandbyResource {
         VhostName vhost = request.vhost();
         List<String> reverseUris = parseUris(request.json().path("uris"));
         ClusterImage image = resources.requireVhost(vhost);
-        NodeName owner = ReplicationLinks.owner(image, vhost);
+        NodeName owner = VhostTaskManager.owner(image, vhost);
         if (image.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE || owner == null) {
             throw ControlApiException.badRequest(
                     "vhost '" + vhost + "' is not passive here. Run the switchover on the passive cluster");
