@@ -19,7 +19,7 @@ public record ChainLink(String authn, String authz) {
 
     /** Returns whether the login secret is a token, which identifies its user and can be renewed. */
     public boolean usesTokens() {
-        return authn.equals(AuthBackend.OAUTH2);
+        return BackendType.of(authn).usesTokens;
     }
 
     @Override

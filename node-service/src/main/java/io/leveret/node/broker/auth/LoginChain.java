@@ -116,7 +116,7 @@ public final class LoginChain {
     private boolean violatesLoopbackRule(String backend, String user) {
         return !attempt.clientAddress().isLoopbackAddress()
                 && (loopbackUsers.contains(user)
-                        || (backend.equals(AuthBackend.LDAP)
+                        || (BackendType.of(backend).normalizesNames
                                 && loopbackUsers.stream()
                                         .anyMatch(Normalizer.normalize(user, Normalizer.Form.NFKC)
                                                 .strip()::equalsIgnoreCase)));

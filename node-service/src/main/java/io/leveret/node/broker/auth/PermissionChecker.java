@@ -360,7 +360,7 @@ public final class PermissionChecker {
     /** Returns whether {@link #scopesIn} covers all of the user's permissions, as it does for a token. */
     public boolean hasOnlyScopes() {
         Subject principal = subject;
-        return principal != null && principal.login().link().authz().equals(AuthBackend.OAUTH2);
+        return principal != null && BackendType.of(principal.login().link().authz()).usesTokens;
     }
 
     /** See {@link Authorizer#scopesIn}. */
