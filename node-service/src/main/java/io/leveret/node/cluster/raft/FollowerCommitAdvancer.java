@@ -100,7 +100,10 @@ final class FollowerCommitAdvancer {
         }
     }
 
-    /** Advances the commit index as if the leader had announced it. Ratis caps it at the local durable index. */
+    /**
+     * Advances the commit index as if the leader had announced it. Ratis caps it at the local durable index. This
+     * relies on the internal locking of Ratis, and is unnecessary once its leader announces commits immediately.
+     */
     static void commit(RaftServer.Division division, TermIndex entry) {
         RaftLog log = division.getRaftLog();
         if (log.getLastCommittedIndex() >= entry.getIndex()) {

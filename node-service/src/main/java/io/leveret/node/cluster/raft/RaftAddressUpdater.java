@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a member return with a different address. Ratis otherwise keeps the first address that it sees for a name for
- * the lifetime of the process. Thread-safe.
+ * the lifetime of the process. This class reaches into the RPC implementations, and is unnecessary once Ratis updates
+ * addresses itself. Thread-safe.
  */
 final class RaftAddressUpdater {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAddressUpdater.class);

@@ -8,7 +8,11 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 
-/** Performs the fsyncs that Ratis omits, without which a power failure could undo acknowledged writes. */
+/**
+ * Performs the fsyncs that Ratis omits, without which a power failure could undo acknowledged writes. It depends on the
+ * storage layout, and is unnecessary once Ratis fsyncs recovered logs, received snapshots and the directories of
+ * renamed files.
+ */
 final class RaftFsyncs {
     private RaftFsyncs() {}
 

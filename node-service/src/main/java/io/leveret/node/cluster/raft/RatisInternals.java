@@ -17,8 +17,8 @@ import org.apache.ratis.util.PeerProxyMap;
 
 /**
  * Reflective access to the private members of Ratis that Leveret needs. Each method explains why the public API is
- * insufficient. All members are resolved when this class is loaded, so {@code RatisInternalsTest} fails if a Ratis
- * upgrade removes one.
+ * insufficient, and what would replace it. All members are resolved when this class is loaded, so
+ * {@code RatisInternalsTest} fails if a Ratis upgrade removes one.
  */
 final class RatisInternals {
     private static final String IMPL_PACKAGE = "org.apache.ratis.server.impl.";
@@ -45,7 +45,10 @@ final class RatisInternals {
 
     private RatisInternals() {}
 
-    /** Starts a joining node so that it can vote. Ratis would wait until the leader has added it. */
+    /**
+     * Starts a joining node so that it can vote. Ratis would wait until the leader has added it. Unnecessary once Ratis
+     * lets a server vote before it is in the configuration.
+     */
     static void startAsFollower(RaftServer.Division division) {
         invoke(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
     }
@@ -53,36 +56,49 @@ final class RatisInternals {
     /**
      * Pauses or resumes elections. The public {@code leaderElectionManagementAsync} rejects a server that is still
      * starting, which is when the pause is needed. It also runs on a thread pool, where a resume could overtake a
-     * pause.
+     * pause. Unnecessary once Ratis can pause elections synchronously, in any state.
      */
     static void pauseElections(RaftServer.Division division, boolean isPaused) {
         invoke(PAUSE_ELECTIONS, invoke(GET_ROLE, division), isPaused);
     }
 
-    /** Restarts the election timer, which a candidate loses while elections are paused. No public method does. */
+    /**
+     * Restarts the election timer, which a candidate loses while elections are paused. No public method does.
+     * Unnecessary once Ratis restarts that timer when elections resume.
+     */
     static void becomeFollower(RaftServer.Division division) {
         invoke(CHANGE_TO_FOLLOWER, division, division.getInfo().getCurrentTerm(), false, "is a voter");
     }
 
-    /** Returns the leader's log appenders, or none on other nodes. The public API omits learners. */
+    /**
+     * Returns the leader's log appenders, or none on other nodes. The public API omits learners. Unnecessary once Ratis
+     * reports the progress of learners, and itself repairs the appenders that {@code LogAppenderMonitor} repairs.
+     */
     @SuppressWarnings("unchecked") // the return type of the reflected method
     static Stream<LogAppender> appenders(RaftServer.Division division) {
         return ((Optional<?>) invoke(GET_LEADER_STATE, invoke(GET_ROLE, division)))
                 .stream().flatMap(leader -> (Stream<LogAppender>) invoke(GET_LOG_APPENDERS, leader));
     }
 
-    /** The public setters skip the appender's lock, which makes it throw if it is building a request. */
+    /**
+     * The public setters skip the appender's lock, which makes it throw if it is building a request. Unnecessary once
+     * Ratis takes that lock in its setters.
+     */
     static void setNextIndex(LogAppender appender, long index) {
         invoke(UPDATE_NEXT_INDEX, appender, index);
     }
 
-    /** Wakes the apply thread, which would otherwise take up to 100 ms to notice a raised commit index. */
+    /**
+     * Wakes the apply thread, which would otherwise take up to 100 ms to notice a raised commit index. Unnecessary once
+     * Ratis wakes it whenever the commit index advances.
+     */
     static void wakeApplyThread(RaftServer.Division division) {
         invoke(WAKE_UPDATER, invoke(GET_UPDATER, invoke(GET_STATE, division)));
     }
 
     /**
      * Replaces the address of a peer. The public API keeps a peer's first address for the lifetime of the process.
+     * Unnecessary once Ratis replaces a proxy when {@code addRaftPeers} gets a new address for its peer.
      *
      * @return the connection to the old address, which the caller must close
      */

@@ -26,7 +26,10 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the files of a closed Raft group. Like a forced boot, it treats all entries as committed. */
+/**
+ * Reads the files of a closed Raft group. Like a forced boot, it treats all entries as committed. It uses the segment
+ * and snapshot classes of the Ratis implementation, until Ratis offers an API to read a closed log.
+ */
 final class StoredLog {
     private StoredLog() {}
 

@@ -23,7 +23,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Converts format 1 metadata to the current format. Terms, votes and entry indexes are preserved, so Raft still decides
- * which entries are committed. {@code V1MetadataRules} defines their meaning. Not thread-safe.
+ * which entries are committed. {@code V1MetadataRules} defines their meaning. It writes segments with the Ratis
+ * implementation classes, until Ratis offers an API to rewrite a closed log. Not thread-safe.
  */
 public final class V1MetadataConverter {
     private static final int PREALLOCATED_BYTES = 1 << 20;
