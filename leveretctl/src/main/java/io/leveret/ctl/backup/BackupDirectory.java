@@ -67,8 +67,7 @@ public final class BackupDirectory {
         }
 
         public ObjectNode counts(String result) {
-            return ValueFormatter.NODE_FACTORY
-                    .objectNode()
+            return ValueFormatter.newObject()
                     .put("result", result)
                     .put("queues", queues.size())
                     .put("messages", messages());

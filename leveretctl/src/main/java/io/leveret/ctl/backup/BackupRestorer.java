@@ -53,7 +53,7 @@ public final class BackupRestorer {
         if (!previousRun.has("id")) {
             queues.forEach(BackupRestorer::requireEmpty);
         }
-        ControlClient.requireOk(invocation.client().request("POST", IMPORT_PATH, withoutBridges(definitions)));
+        invocation.call("POST", IMPORT_PATH, withoutBridges(definitions));
         saveProgress(id, finishedQueues, false);
         for (QueueRestorer queue : queues) {
             restoreQueue(queue, definitions);
@@ -77,7 +77,7 @@ public final class BackupRestorer {
             }
         }
         requireComplete(queues);
-        ControlClient.requireOk(invocation.client().request("POST", IMPORT_PATH, definitions));
+        invocation.call("POST", IMPORT_PATH, definitions);
         saveProgress(id, finishedQueues, true);
         invocation.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
@@ -89,8 +89,7 @@ public final class BackupRestorer {
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
         queue.sendMissingMessages(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
-            ControlClient.requireOk(
-                    invocation.client().request("POST", IMPORT_PATH, withOnlyQueue(queue.savedQueue(), definitions)));
+            invocation.call("POST", IMPORT_PATH, withOnlyQueue(queue.savedQueue(), definitions));
             queue.sendMissingMessages(directory);
         }
     }
@@ -124,9 +123,9 @@ public final class BackupRestorer {
 
     private JsonNode loadPreviousRun() {
         ControlClient.NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path("global-parameters", progressParameter), null);
+                invocation.request("GET", PercentEncoding.path("global-parameters", progressParameter), null);
         if (response.isMissing()) {
-            return ValueFormatter.NODE_FACTORY.objectNode();
+            return ValueFormatter.newObject();
         }
         JsonNode progress = ControlClient.requireOk(response).body().path("value");
         if (progress.path("complete").asBoolean(false)) {
@@ -175,12 +174,7 @@ public final class BackupRestorer {
 
     private void saveProgress(long id, int finishedQueues, boolean isComplete) {
         Map<String, Object> progress = Map.of("id", id, "queues", finishedQueues, "complete", isComplete);
-        ControlClient.requireOk(invocation
-                .client()
-                .request(
-                        "PUT",
-                        PercentEncoding.path("global-parameters", progressParameter),
-                        Map.of("value", progress)));
+        invocation.call("PUT", PercentEncoding.path("global-parameters", progressParameter), Map.of("value", progress));
     }
 
     /**
@@ -188,7 +182,7 @@ public final class BackupRestorer {
      * ones.
      */
     private static ObjectNode withoutBridges(JsonNode definitions) {
-        ObjectNode filtered = ValueFormatter.NODE_FACTORY.objectNode().setAll((ObjectNode) definitions);
+        ObjectNode filtered = ValueFormatter.newObject().setAll((ObjectNode) definitions);
         filtered.putArray("parameters")
                 .addAll(definitions.path("parameters").values().stream()
                         .filter(element ->

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MessagePageIterator implements Iterator<JsonNode> {
     private final QueueBackupClient queue;
     private final String advice;
-    private JsonNode cursor = ValueFormatter.NODE_FACTORY.objectNode();
+    private JsonNode cursor = ValueFormatter.newObject();
     private JsonNode page = ValueFormatter.NODE_FACTORY.arrayNode();
     private long count;
     private boolean isQueueDeleted;
@@ -74,7 +74,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         NodeResponse response = queue.send("read?offset=" + offset, cursor);
         if (response.status() == QueueBackupClient.GONE) {
             isQueueDeleted = true;
-            return ValueFormatter.NODE_FACTORY.objectNode();
+            return ValueFormatter.newObject();
         }
         String error = QueueBackupClient.errorOf(response, "messages");
         if (!error.isEmpty()) {

@@ -36,9 +36,7 @@ final class QueueBackupClient {
     NodeResponse send(String action, Object body) {
         return Await.retry(
                 Await.timeoutSeconds(invocation, RETRY_TIMEOUT_SECONDS),
-                () -> invocation
-                        .client()
-                        .request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
+                () -> invocation.request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
                 response -> response.status() != UNAVAILABLE && response.status() != GATEWAY_TIMEOUT);
     }
 

@@ -136,8 +136,7 @@ final class QueueRestorer {
     }
 
     JsonNode toJson() {
-        ObjectNode json = ValueFormatter.NODE_FACTORY
-                .objectNode()
+        ObjectNode json = ValueFormatter.newObject()
                 .put("vhost", savedQueue.vhost())
                 .put("name", savedQueue.name())
                 .put("saved", savedQueue.messages())

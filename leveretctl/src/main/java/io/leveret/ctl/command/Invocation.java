@@ -138,7 +138,7 @@ public record Invocation(
 
     /** Prints the message, which in JSON becomes the field {@code message}. */
     public void printResult(String message) {
-        printResult(message, ValueFormatter.NODE_FACTORY.objectNode().put("message", message));
+        printResult(message, ValueFormatter.newObject().put("message", message));
     }
 
     /** Creates the exception for a failed health check, with the text or, in JSON, the findings as its message. */
@@ -146,5 +146,21 @@ public record Invocation(
         return new CtlException(
                 CtlException.UNAVAILABLE,
                 isJson() ? ControlClient.JSON.writeValueAsString(findings.put("result", "error")) : text);
+    }
+
+    /** Checks that the node is running, and only then prints what the command is about to do, as rabbitmqctl does. */
+    public void announce(String message) {
+        client.get("/node");
+        printInfo(message);
+    }
+
+    /** Sends a request to the target node, and returns its response whatever the status. */
+    public ControlClient.NodeResponse request(String method, String path, @Nullable Object body) {
+        return client.request(method, path, body);
+    }
+
+    /** Sends a request to the target node, and returns the body. Throws if the response is not successful. */
+    public JsonNode call(String method, String path, @Nullable Object body) {
+        return ControlClient.requireOk(request(method, path, body)).body();
     }
 }

@@ -59,6 +59,14 @@ public final class Listing {
         return this;
     }
 
+    /** Adds a row with the given columns of an object. The last column is its {@code value}, as sorted JSON. */
+    public void addWithJsonValue(JsonNode object) {
+        List<JsonNode> row = new ArrayList<>();
+        columns.subList(0, columns.size() - 1).forEach(column -> row.add(object.path(column)));
+        row.add(ValueFormatter.toNode(ValueFormatter.sortedJson(object.path("value"))));
+        rows.add(row);
+    }
+
     public void printStream() {
         print(false);
     }

@@ -8,12 +8,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Formats values for listings. */
 public final class ValueFormatter {
     public static final JsonNodeFactory NODE_FACTORY = JsonNodeFactory.instance;
 
     private ValueFormatter() {}
+
+    public static ObjectNode newObject() {
+        return NODE_FACTORY.objectNode();
+    }
 
     public static JsonNode toNode(@Nullable String text) {
         return NODE_FACTORY.stringNode(text == null ? "" : text);

@@ -89,10 +89,8 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         TrackingOutputStream trackedOut = new TrackingOutputStream(invocation.out());
         action.run(invocation.withOutput(new PrintStream(trackedOut, false, StandardCharsets.UTF_8)));
         if (!trackedOut.hasOutput) {
-            invocation.print(ValueFormatter.NODE_FACTORY
-                    .objectNode()
-                    .put("node", invocation.node())
-                    .put("result", "ok"));
+            invocation.print(
+                    ValueFormatter.newObject().put("node", invocation.node()).put("result", "ok"));
         }
     }
 

@@ -36,10 +36,8 @@ final class AlarmFormatter {
     static ArrayNode json(JsonNode nodes) {
         ArrayNode array = ValueFormatter.NODE_FACTORY.arrayNode();
         collectAlarms(nodes)
-                .forEach(alarm -> array.add(ValueFormatter.NODE_FACTORY
-                        .objectNode()
-                        .put("node", alarm.node())
-                        .put("resource", alarm.resource())));
+                .forEach(alarm -> array.add(
+                        ValueFormatter.newObject().put("node", alarm.node()).put("resource", alarm.resource())));
         return array;
     }
 

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -56,8 +55,7 @@ final class AuthBackendVerbs {
         invocation.client().get("/node");
         String user = invocation.arguments().isEmpty() ? "" : invocation.argument(0);
         ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(invocation.err()));
-        JsonNode explanation = ControlClient.requireOk(invocation.client().request("POST", path, credentials))
-                .body();
+        JsonNode explanation = invocation.call("POST", path, credentials);
         if (invocation.isJson()) {
             invocation.print(explanation);
         } else {

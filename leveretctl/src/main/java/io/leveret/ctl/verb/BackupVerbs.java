@@ -125,8 +125,7 @@ final class BackupVerbs {
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
                 .filter(element -> element.path("type").asString("").equals("x-delayed-message"))
-                .<JsonNode>map(element -> ValueFormatter.NODE_FACTORY
-                        .objectNode()
+                .<JsonNode>map(element -> ValueFormatter.newObject()
                         .put("vhost", element.path("vhost").asString(""))
                         .put(
                                 "name",

@@ -45,7 +45,7 @@ final class ClusterStatus {
         this.features = invocation.client().get("/feature-flags");
         this.members = fetchMembers(invocation);
         this.unreachablePorts = fetchUnreachablePorts(invocation);
-        ControlClient.NodeResponse response = invocation.client().request("GET", "/incomplete-queues", null);
+        ControlClient.NodeResponse response = invocation.request("GET", "/incomplete-queues", null);
         this.incompleteQueues =
                 response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
@@ -59,10 +59,8 @@ final class ClusterStatus {
             JsonNode members = fetchMembers(invocation);
             JsonNode unreachablePorts = fetchUnreachablePorts(invocation);
             if (invocation.isJson()) {
-                invocation.print(ValueFormatter.NODE_FACTORY
-                        .objectNode()
-                        .set("members", members)
-                        .set("unreachable_ports", unreachablePorts));
+                invocation.print(
+                        ValueFormatter.newObject().set("members", members).set("unreachable_ports", unreachablePorts));
             } else {
                 String ports = portLines(unreachablePorts);
                 invocation.print(
@@ -82,15 +80,14 @@ final class ClusterStatus {
 
     /** Returns an empty list for a node of release 0.2.0. */
     private static JsonNode fetchMembers(Invocation invocation) {
-        ControlClient.NodeResponse response = invocation.client().request("GET", "/members", null);
+        ControlClient.NodeResponse response = invocation.request("GET", "/members", null);
         return response.isMissing()
                 ? ValueFormatter.NODE_FACTORY.arrayNode()
                 : ControlClient.requireOk(response).body();
     }
 
     private static @Nullable JsonNode fetchUnreachablePorts(Invocation invocation) {
-        ControlClient.NodeResponse response =
-                invocation.client().request("GET", "/node/process/unreachable-ports/all", null);
+        ControlClient.NodeResponse response = invocation.request("GET", "/node/process/unreachable-ports/all", null);
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
@@ -219,7 +216,7 @@ final class ClusterStatus {
 
     /** Returns the number of processors of each node that responded. */
     private ObjectNode cores() {
-        ObjectNode cores = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode cores = ValueFormatter.newObject();
         select(nodes, node -> node.has("processors")).forEach(node -> cores.set(name(node), node.path("processors")));
         return cores;
     }
@@ -265,7 +262,7 @@ final class ClusterStatus {
     }
 
     private ObjectNode json() {
-        ObjectNode json = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode json = ValueFormatter.newObject();
         json.set("alarms", AlarmFormatter.json(nodes));
         json.set("cluster_name", overview.path("cluster_name"));
         json.set(
@@ -275,10 +272,10 @@ final class ClusterStatus {
                         .toList()));
         json.set("cpu_cores", cores());
         json.set("feature_flags", features);
-        ObjectNode listeners = ValueFormatter.NODE_FACTORY.objectNode();
-        ObjectNode maintenance = ValueFormatter.NODE_FACTORY.objectNode();
-        ObjectNode versions = ValueFormatter.NODE_FACTORY.objectNode();
-        ObjectNode partitions = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode listeners = ValueFormatter.newObject();
+        ObjectNode maintenance = ValueFormatter.newObject();
+        ObjectNode versions = ValueFormatter.newObject();
+        ObjectNode partitions = ValueFormatter.newObject();
         for (JsonNode node : runningNodes()) {
             var nodeListeners = ValueFormatter.NODE_FACTORY.arrayNode();
             select(
@@ -289,8 +286,7 @@ final class ClusterStatus {
             maintenance.put(name(node), maintenance(node));
             versions.set(
                     name(node),
-                    ValueFormatter.NODE_FACTORY
-                            .objectNode()
+                    ValueFormatter.newObject()
                             .put(
                                     "erlang_version",
                                     overview.path("erlang_version").asString(""))

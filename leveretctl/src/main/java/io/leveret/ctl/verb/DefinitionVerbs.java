@@ -84,8 +84,7 @@ final class DefinitionVerbs {
         if (!fromStdin && !Files.isReadable(Path.of(invocation.argument(0)))) {
             throw UsageException.badArgument("File " + invocation.argument(0) + " does not exist");
         }
-        invocation.client().get("/node");
-        invocation.printInfo(
+        invocation.announce(
                 fromStdin
                         ? "Importing definitions in JSON from standard input ..."
                         : "Importing definitions in JSON from a file at \"" + invocation.argument(0) + "\" ...");
@@ -115,7 +114,7 @@ final class DefinitionVerbs {
                 PROGRESS_INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
         try {
-            return invocation.client().request("POST", path, definitions);
+            return invocation.request("POST", path, definitions);
         } finally {
             progressTask.cancel(true);
             timer.shutdown();

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -55,8 +54,7 @@ final class FeatureVerbs {
     }
 
     private static void listDeprecated(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Listing deprecated features" + (invocation.has("used") ? " in use" : "") + " ...");
+        invocation.announce("Listing deprecated features" + (invocation.has("used") ? " in use" : "") + " ...");
         new Listing(invocation, List.of()).printStream();
     }
 
@@ -75,7 +73,7 @@ final class FeatureVerbs {
             if (!flag.path("state").asString("").equals("enabled")) {
                 String path =
                         PercentEncoding.path("feature-flags", flag.path("name").asString(""), "enable");
-                ControlClient.requireOk(invocation.client().request("PUT", path, null));
+                invocation.call("PUT", path, null);
             }
         }
     }

@@ -74,13 +74,11 @@ final class FederationVerbs {
         invocation.printInfo("Restarting federation link " + id + " on node " + invocation.node());
         for (JsonNode link : invocation.client().get("/federation-links")) {
             if (link.path("id").asString().equals(id)) {
-                NodeResponse response = invocation
-                        .client()
-                        .request(
-                                "POST",
-                                PercentEncoding.path(
-                                        "federation-links", link.path("vhost").asString(), id, "restart"),
-                                null);
+                NodeResponse response = invocation.request(
+                        "POST",
+                        PercentEncoding.path(
+                                "federation-links", link.path("vhost").asString(), id, "restart"),
+                        null);
                 ControlClient.requireOk(response);
                 return;
             }

@@ -84,20 +84,18 @@ final class HealthVerbs {
     }
 
     static ObjectNode okResult(Invocation invocation) {
-        return ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("node", invocation.node());
+        return ValueFormatter.newObject().put("result", "ok").put("node", invocation.node());
     }
 
     static void printPassed(Invocation invocation, String progressMessage, String message) {
-        invocation.client().get("/node");
-        invocation.printInfo(progressMessage);
-        invocation.printResult(message, ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
+        invocation.announce(progressMessage);
+        invocation.printResult(message, ValueFormatter.newObject().put("result", "ok"));
     }
 
     static NodeResponse runCheck(Invocation invocation, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
-        NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
+        NodeResponse response = invocation.request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
         return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
     }
 
@@ -111,7 +109,7 @@ final class HealthVerbs {
             invocation.printResult(
                     "Node " + invocation.node()
                             + " reported no classic mirrored queues without online synchronised mirrors",
-                    ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
+                    ValueFormatter.newObject().put("result", "ok"));
             return;
         }
         throw criticalFailure(
@@ -134,7 +132,7 @@ final class HealthVerbs {
         }
         invocation.printResult(
                 "Node " + invocation.node() + " reported no quorum queues with minimum quorum",
-                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
+                ValueFormatter.newObject().put("result", "ok"));
     }
 
     /** Describes why a check failed, and lists the affected queues. */
@@ -155,7 +153,7 @@ final class HealthVerbs {
     private static CtlException criticalFailure(
             Invocation invocation, NodeResponse response, String finding, String consequence) {
         JsonNode queues = response.body().path("queues");
-        ObjectNode findings = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode findings = ValueFormatter.newObject();
         List<String> problems = SafetyVerbs.networkProblems(response.body());
         boolean isClusterAtRisk = queues.isEmpty() || !problems.isEmpty();
         if (!problems.isEmpty()) {
@@ -267,8 +265,7 @@ final class HealthVerbs {
             throw CtlException.error(CtlException.UNAVAILABLE, notRunningMessage(invocation, state));
         }
         invocation.printResult(
-                runningMessage(invocation),
-                ValueFormatter.NODE_FACTORY.objectNode().put("message", runningMessage(invocation)));
+                runningMessage(invocation), ValueFormatter.newObject().put("message", runningMessage(invocation)));
     }
 
     private static String notRunningMessage(Invocation invocation, String state) {
@@ -284,11 +281,7 @@ final class HealthVerbs {
         boolean isRunning = state.equals("running");
         String message = isRunning ? runningMessage(invocation) : notRunningMessage(invocation, state);
         invocation.printResult(
-                message,
-                ValueFormatter.NODE_FACTORY
-                        .objectNode()
-                        .put("result", isRunning)
-                        .put("message", message));
+                message, ValueFormatter.newObject().put("result", isRunning).put("message", message));
     }
 
     private static void printIsBooting(Invocation invocation) {
@@ -299,11 +292,7 @@ final class HealthVerbs {
                         ? " is booting"
                         : " is fully booted (check with is_running), stopped or has not started booting yet");
         invocation.printResult(
-                message,
-                ValueFormatter.NODE_FACTORY
-                        .objectNode()
-                        .put("result", isBooting)
-                        .put("message", message));
+                message, ValueFormatter.newObject().put("result", isBooting).put("message", message));
     }
 
     private static void version(Invocation invocation) {
@@ -326,7 +315,7 @@ final class HealthVerbs {
                                 category.getValue().doubleValue())
                         .reversed())
                 .toList();
-        ObjectNode object = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode object = ValueFormatter.newObject();
         for (Map.Entry<String, JsonNode> category : categories) {
             long bytes = category.getValue().longValue();
             double percent = Math.round(bytes / total * 10_000) / 100.0;

@@ -19,8 +19,7 @@ final class ListenerFormatter {
     }
 
     static ObjectNode json(JsonNode listener) {
-        return ValueFormatter.NODE_FACTORY
-                .objectNode()
+        return ValueFormatter.newObject()
                 .put("interface", formatAddress(listener))
                 .put("node", listener.path("node").asString(""))
                 .put("port", listener.path("port").asInt(0))

@@ -83,7 +83,7 @@ final class ListenerVerbs {
     }
 
     private static void changeListenerState(Invocation invocation, String action, String effect) {
-        ControlClient.requireOk(invocation.client().request("POST", "/node/listeners/" + action, null));
+        invocation.call("POST", "/node/listeners/" + action, null);
         invocation.printInfo("Will " + action + " client connection listeners on node " + invocation.node()
                 + ". The node will " + effect);
     }
@@ -104,10 +104,7 @@ final class ListenerVerbs {
                                     .map(element -> ListenerFormatter.text("Interface", element))
                                     .collect(Collectors.joining("\n")));
         }
-        var json = ValueFormatter.NODE_FACTORY
-                .objectNode()
-                .put("node", invocation.node())
-                .put("result", "ok");
+        var json = ValueFormatter.newObject().put("node", invocation.node()).put("result", "ok");
         var list = json.putArray("listeners");
         listeners.forEach(element -> list.add(ListenerFormatter.json(element)));
         String ports = listeners.stream()
@@ -134,7 +131,7 @@ final class ListenerVerbs {
     }
 
     private static List<JsonNode> fetchExpiringCertificates(Invocation invocation, String path) {
-        NodeResponse response = invocation.client().request("GET", path, null);
+        NodeResponse response = invocation.request("GET", path, null);
         if (response.status() != 503 || !response.body().has("expired")) {
             ControlClient.requireOk(response);
         }
@@ -188,7 +185,7 @@ final class ListenerVerbs {
         }
         invocation.printResult(
                 "No certificates are expiring within " + period + ".",
-                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok"));
+                ValueFormatter.newObject().put("result", "ok"));
     }
 
     /** Extracts a list from the local JVM's TLS defaults, which the nodes share. */
@@ -215,7 +212,7 @@ final class ListenerVerbs {
         invocation.printInfo("Listing all " + label + " supported by the runtime...");
         if (invocation.isJson()) {
             String key = label.substring(label.indexOf(' ') + 1);
-            invocation.print(ValueFormatter.NODE_FACTORY.objectNode().set(key, ValueFormatter.toNode(names)));
+            invocation.print(ValueFormatter.newObject().set(key, ValueFormatter.toNode(names)));
             return;
         }
         names.forEach(invocation::print);

@@ -199,13 +199,10 @@ public final class ListingVerbs {
 
     /** Fetches the vhost's objects of one kind. As in rabbitmqctl, an unknown vhost yields an empty list. */
     private static JsonNode fetchForVhost(Invocation invocation, String kind) {
-        ControlClient.NodeResponse response = invocation
-                .client()
-                .request(
-                        "GET",
-                        PercentEncoding.path(kind, invocation.vhost())
-                                + (invocation.has("internal") ? "?internal=true" : ""),
-                        null);
+        ControlClient.NodeResponse response = invocation.request(
+                "GET",
+                PercentEncoding.path(kind, invocation.vhost()) + (invocation.has("internal") ? "?internal=true" : ""),
+                null);
         return response.isMissing()
                 ? ValueFormatter.NODE_FACTORY.arrayNode()
                 : ControlClient.requireOk(response).body();

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Group;
@@ -66,8 +65,7 @@ public final class LogVerbs {
         invocation.printInfo("Log file location(s) on node " + invocation.node() + " ...");
         invocation.printResult(
                 location,
-                ValueFormatter.NODE_FACTORY
-                        .objectNode()
+                ValueFormatter.newObject()
                         .put("result", "ok")
                         .put("value", location)
                         .put("node_name", invocation.node())
@@ -108,10 +106,8 @@ public final class LogVerbs {
         NamePattern pattern = new NamePattern("--pattern", invocation.options().getOrDefault("pattern", ""));
         follow(invocation, "/node/events", () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
-                invocation.print(ValueFormatter.NODE_FACTORY
-                        .objectNode()
-                        .put("event", "events_missed")
-                        .set("count", slice.path("missed")));
+                invocation.print(
+                        ValueFormatter.newObject().put("event", "events_missed").set("count", slice.path("missed")));
             }
             slice.path("items").values().stream()
                     .filter(event -> pattern.test(event.path("event").asString("")))
@@ -141,8 +137,7 @@ public final class LogVerbs {
     }
 
     private static void rotate(Invocation invocation) {
-        JsonNode response = ControlClient.requireOk(invocation.client().request("POST", "/node/log/rotate", null))
-                .body();
+        JsonNode response = invocation.call("POST", "/node/log/rotate", null);
         invocation.printInfo("Rotating logs for node " + invocation.node() + " ...");
         if (!response.path("rotated").asBoolean(false)) {
             invocation.printResult(
@@ -158,9 +153,7 @@ public final class LogVerbs {
                     CtlException.UNAVAILABLE,
                     "level " + level + " is not supported. Try one of " + String.join(", ", LEVELS));
         }
-        ControlClient.requireOk(invocation
-                .client()
-                .request("PUT", "/node/log/level", Map.of("level", NODE_LEVEL_NAMES.getOrDefault(level, level))));
+        invocation.call("PUT", "/node/log/level", Map.of("level", NODE_LEVEL_NAMES.getOrDefault(level, level)));
         invocation.printInfo("Setting log level to \"" + level + "\" ...");
     }
 }

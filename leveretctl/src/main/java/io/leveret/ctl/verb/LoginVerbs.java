@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
@@ -50,7 +49,7 @@ final class LoginVerbs {
     }
 
     private static void setSourceTracking(Invocation invocation, String method, String progressVerb) {
-        ControlClient.requireOk(invocation.client().request(method, "/node/login-sources", null));
+        invocation.call(method, "/node/login-sources", null);
         invocation.printInfo(progressVerb + " authentication attempt source tracking ...");
     }
 
@@ -70,9 +69,7 @@ final class LoginVerbs {
     }
 
     private static void resetAttempts(Invocation invocation) {
-        ControlClient.requireOk(invocation
-                .client()
-                .request("DELETE", PercentEncoding.path("auth", "attempts", invocation.node()), null));
+        invocation.call("DELETE", PercentEncoding.path("auth", "attempts", invocation.node()), null);
         invocation.printInfo("Reset auth attempt metrics on node " + invocation.node() + " ...");
     }
 }

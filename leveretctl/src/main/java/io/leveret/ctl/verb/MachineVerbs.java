@@ -101,7 +101,7 @@ final class MachineVerbs {
         String source = new ClusterSecret(invocation.environment(), invocation.options()).describeSource();
         invocation.printResult(
                 "The cluster secret comes from " + source,
-                ValueFormatter.NODE_FACTORY.objectNode().put("source", source));
+                ValueFormatter.newObject().put("source", source));
     }
 
     /** Prints the hash without contacting a node, which would reject the request if the secrets differ. */
@@ -112,7 +112,6 @@ final class MachineVerbs {
         String hash = ControlSignature.digest(prefixedSecret.getBytes(StandardCharsets.UTF_8));
         invocation.printInfo("Hash of the cluster secret that this CLI uses ...");
         invocation.printResult(
-                hash,
-                ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("value", hash));
+                hash, ValueFormatter.newObject().put("result", "ok").put("value", hash));
     }
 }

@@ -114,11 +114,11 @@ final class MemberVerbs {
         } else {
             // Check the name first, so that a typo does not disconnect the clients.
             invocation.client().forNode(seed).get("/node");
-            ControlClient.requireOk(invocation.client().request("POST", "/node/process/stop_app", null));
+            invocation.call("POST", "/node/process/stop_app", null);
             try {
                 joinWhileStopped(invocation, seed);
             } finally {
-                ControlClient.requireOk(invocation.client().request("POST", "/node/process/start_app", null));
+                invocation.call("POST", "/node/process/start_app", null);
             }
         }
     }
@@ -209,7 +209,7 @@ final class MemberVerbs {
                 : PercentEncoding.path("nodes", name);
         if (invocation.has("dry-run")) {
             invocation.printInfo("Listing what would be lost with node " + name + " ...");
-            printLosses(invocation, invocation.client().request("GET", path + "/only-copies", null));
+            printLosses(invocation, invocation.request("GET", path + "/only-copies", null));
             return;
         }
         invocation.printInfo("Removing node " + name + " from the cluster");
@@ -221,9 +221,8 @@ final class MemberVerbs {
         }
         printLosses(
                 invocation,
-                invocation
-                        .client()
-                        .request("DELETE", path + "?lose=" + (invocation.has("force") ? "anything" : "nothing"), null));
+                invocation.request(
+                        "DELETE", path + "?lose=" + (invocation.has("force") ? "anything" : "nothing"), null));
     }
 
     private static void printLosses(Invocation invocation, ControlClient.NodeResponse response) {

@@ -93,7 +93,7 @@ final class MigrateVerb {
         } else {
             body.put(FROM, sourceUri(invocation));
         }
-        NodeResponse response = invocation.client().request("POST", PATH + "/check", body);
+        NodeResponse response = invocation.request("POST", PATH + "/check", body);
         MigrationReport report = printReport(invocation, requireSuccess(response));
         long impossibleCount = count(report, MigrationFinding.IMPOSSIBLE);
         if (impossibleCount > 0) {
@@ -133,7 +133,7 @@ final class MigrateVerb {
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        NodeResponse response = invocation.client().request("POST", PATH, body);
+        NodeResponse response = invocation.request("POST", PATH, body);
         MigrationReport report = printReport(invocation, requireSuccess(response));
         if (report.test() != null) {
             invocation.printInfo(
@@ -210,8 +210,7 @@ final class MigrateVerb {
     }
 
     private static void status(Invocation invocation) {
-        JsonNode body =
-                requireSuccess(invocation.client().request("GET", PATH, null)).body();
+        JsonNode body = requireSuccess(invocation.request("GET", PATH, null)).body();
         if (invocation.isJson()) {
             invocation.print(body);
             return;
@@ -256,13 +255,13 @@ final class MigrateVerb {
 
     private static void drain(Invocation invocation) {
         String pattern = invocation.arguments().size() > 1 ? invocation.argument(1) : ".*";
-        requireSuccess(invocation.client().request("POST", PATH + "/drain", Map.of("pattern", pattern)));
+        requireSuccess(invocation.request("POST", PATH + "/drain", Map.of("pattern", pattern)));
         invocation.printInfo(
                 "All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
     private static void reverse(Invocation invocation) {
-        requireSuccess(invocation.client().request("POST", PATH + "/back", null));
+        requireSuccess(invocation.request("POST", PATH + "/back", null));
         invocation.printInfo(
                 "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                         + " then 'migrate drain'.");
@@ -271,7 +270,7 @@ final class MigrateVerb {
     private static void finish(Invocation invocation) {
         String query =
                 invocation.has(FORCE) ? "?force=true" : invocation.has("ignore-clients") ? "?ignore-clients=true" : "";
-        NodeResponse response = requireSuccess(invocation.client().request("DELETE", PATH + query, null));
+        NodeResponse response = requireSuccess(invocation.request("DELETE", PATH + query, null));
         MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
         for (MigrationFinding finding : report.findings()) {
             if (finding.result().equals(MigrationFinding.IMPOSSIBLE)) {

@@ -112,7 +112,7 @@ final class NodeStatus {
     }
 
     private static ObjectNode toJson(Invocation invocation, JsonNode node, JsonNode overview, int vhostCount) {
-        ObjectNode json = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode json = ValueFormatter.newObject();
         json.put("data_directory", node.path("db_dir").asString(""));
         json.set("disk_free", node.path("disk_free"));
         json.set("disk_free_limit", node.path("disk_free_limit"));

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.NodeUnreachableException;
 import io.leveret.ctl.client.UsageException;
@@ -90,7 +89,7 @@ final class NodeVerbs {
     private static void runAppAction(Invocation invocation, String action, String message) {
         invocation.client().get("/node/process");
         invocation.printInfo(message);
-        ControlClient.requireOk(invocation.client().request("POST", "/node/process/" + action, null));
+        invocation.call("POST", "/node/process/" + action, null);
     }
 
     private static void awaitStartup(Invocation invocation) {
@@ -129,7 +128,7 @@ final class NodeVerbs {
 
     private static void forceBoot(Invocation invocation) {
         MemberVerbs.requireStopped(invocation);
-        ControlClient.requireOk(invocation.client().request("POST", "/node/process/force_boot", null));
+        invocation.call("POST", "/node/process/force_boot", null);
     }
 
     private static void forceBootReport(Invocation invocation) {
@@ -140,14 +139,8 @@ final class NodeVerbs {
     }
 
     private static void setClusterName(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting cluster name to " + invocation.argument(0) + " ...");
-        ControlClient.requireOk(invocation
-                .client()
-                .request(
-                        "PUT",
-                        "/cluster-name",
-                        ValueFormatter.NODE_FACTORY.objectNode().put("name", invocation.argument(0))));
+        invocation.announce("Setting cluster name to " + invocation.argument(0) + " ...");
+        invocation.call("PUT", "/cluster-name", ValueFormatter.newObject().put("name", invocation.argument(0)));
     }
 
     private static void healthCheck(Invocation invocation) {

@@ -11,7 +11,6 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
-import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /** Commands for the runtime parameters of vhosts and of the cluster. */
@@ -49,16 +48,14 @@ final class ParameterVerbs {
     }
 
     private static JsonNode valueBody(String json) {
-        return ValueFormatter.NODE_FACTORY.objectNode().set("value", PolicyVerbs.parseJson(json));
+        return ValueFormatter.newObject().set("value", PolicyVerbs.parseJson(json));
     }
 
     private static void set(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo(
+        invocation.announce(
                 "Setting runtime parameter \"" + invocation.argument(1) + "\" for component \"" + invocation.argument(0)
                         + "\" to \"" + invocation.argument(2) + "\" in vhost \"" + invocation.vhost() + "\" ...");
         invocation
-                .client()
                 .request(
                         "PUT",
                         PercentEncoding.path(
@@ -68,36 +65,27 @@ final class ParameterVerbs {
     }
 
     private static void clear(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Clearing runtime parameter \"" + invocation.argument(1) + "\" for component \""
+        invocation.announce("Clearing runtime parameter \"" + invocation.argument(1) + "\" for component \""
                 + invocation.argument(0) + "\" on vhost \"" + invocation.vhost() + "\" ...");
-        requireFound(invocation
-                .client()
-                .request(
-                        "DELETE",
-                        PercentEncoding.path(
-                                "parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
-                        null));
+        requireFound(invocation.request(
+                "DELETE",
+                PercentEncoding.path("parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
+                null));
     }
 
     private static void setGlobal(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting global runtime parameter \"" + invocation.argument(0) + "\" to \""
+        invocation.announce("Setting global runtime parameter \"" + invocation.argument(0) + "\" to \""
                 + invocation.argument(1) + "\" ...");
-        ControlClient.requireOk(invocation
-                .client()
-                .request(
-                        "PUT",
-                        PercentEncoding.path("global-parameters", invocation.argument(0)),
-                        valueBody(invocation.argument(1))));
+        invocation.call(
+                "PUT",
+                PercentEncoding.path("global-parameters", invocation.argument(0)),
+                valueBody(invocation.argument(1)));
     }
 
     private static void clearGlobal(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Clearing global runtime parameter \"" + invocation.argument(0) + "\" ...");
-        requireFound(invocation
-                .client()
-                .request("DELETE", PercentEncoding.path("global-parameters", invocation.argument(0)), null));
+        invocation.announce("Clearing global runtime parameter \"" + invocation.argument(0) + "\" ...");
+        requireFound(
+                invocation.request("DELETE", PercentEncoding.path("global-parameters", invocation.argument(0)), null));
     }
 
     private static void requireFound(NodeResponse response) {
@@ -105,24 +93,13 @@ final class ParameterVerbs {
     }
 
     private static void list(Invocation invocation) {
-        NodeResponse response = invocation.client().request("GET", "/parameters", null);
+        NodeResponse response = invocation.request("GET", "/parameters", null);
         invocation.printInfo("Listing runtime parameters for vhost \"" + invocation.vhost() + "\" ...");
-        if (invocation
-                .client()
-                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
-                .isMissing()) {
-            throw CtlException.noVhost(invocation.vhost());
-        }
+        VhostVerbs.checkExists(invocation);
         Listing listing = new Listing(invocation, List.of("component", "name", "value"));
         ControlClient.requireOk(response).body().values().stream()
                 .filter(element -> element.path("vhost").asString("").equals(invocation.vhost()))
-                .forEach(element -> listing.add(Map.of(
-                        "component",
-                        element.path("component"),
-                        "name",
-                        element.path("name"),
-                        "value",
-                        ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
+                .forEach(listing::addWithJsonValue);
         listing.printList();
     }
 
@@ -130,11 +107,7 @@ final class ParameterVerbs {
         JsonNode parameters = invocation.client().get("/global-parameters");
         invocation.printInfo("Listing global runtime parameters ...");
         Listing listing = new Listing(invocation, List.of("name", "value"));
-        parameters.forEach(element -> listing.add(Map.of(
-                "name",
-                element.path("name"),
-                "value",
-                ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
+        parameters.forEach(listing::addWithJsonValue);
         listing.printList();
     }
 }

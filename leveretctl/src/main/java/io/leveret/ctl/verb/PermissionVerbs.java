@@ -107,8 +107,7 @@ final class PermissionVerbs {
     }
 
     private static void checkUserExists(Invocation invocation) {
-        NodeResponse user =
-                invocation.client().request("GET", PercentEncoding.path("users", invocation.argument(0)), null);
+        NodeResponse user = invocation.request("GET", PercentEncoding.path("users", invocation.argument(0)), null);
         if (user.isMissing()) {
             throw CtlException.error(CtlException.NO_USER, "User " + invocation.argument(0) + " does not exist");
         }
@@ -117,8 +116,7 @@ final class PermissionVerbs {
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
     private static void checkUserAndVhostExist(Invocation invocation) {
         checkUserExists(invocation);
-        NodeResponse vhost =
-                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null);
+        NodeResponse vhost = invocation.request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null);
         if (vhost.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "Virtual host " + invocation.vhost() + " does not exist");
@@ -126,8 +124,7 @@ final class PermissionVerbs {
     }
 
     private static void set(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting permissions for user \"" + invocation.argument(0) + "\" in vhost \""
+        invocation.announce("Setting permissions for user \"" + invocation.argument(0) + "\" in vhost \""
                 + invocation.vhost() + "\" ...");
         checkUserAndVhostExist(invocation);
         putPermissions(invocation, invocation.vhost());
@@ -142,14 +139,12 @@ final class PermissionVerbs {
     }
 
     private static void putPermissions(Invocation invocation, String vhost) {
-        ObjectNode body = ValueFormatter.NODE_FACTORY
-                .objectNode()
+        ObjectNode body = ValueFormatter.newObject()
                 .put("configure", invocation.argument(1))
                 .put("write", invocation.argument(2))
                 .put("read", invocation.argument(3));
-        requirePatternsAccepted(invocation
-                .client()
-                .request("PUT", PercentEncoding.path("permissions", vhost, invocation.argument(0)), body));
+        requirePatternsAccepted(
+                invocation.request("PUT", PercentEncoding.path("permissions", vhost, invocation.argument(0)), body));
     }
 
     /** Throws if the response is an error. An invalid regex is reported as the Erlang term scripts expect. */
@@ -165,31 +160,23 @@ final class PermissionVerbs {
     }
 
     private static void setTopic(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting topic permissions on \"" + invocation.argument(1) + "\" for user \""
+        invocation.announce("Setting topic permissions on \"" + invocation.argument(1) + "\" for user \""
                 + invocation.argument(0) + "\" in vhost \"" + invocation.vhost() + "\" ...");
         checkUserAndVhostExist(invocation);
-        ObjectNode body = ValueFormatter.NODE_FACTORY
-                .objectNode()
+        ObjectNode body = ValueFormatter.newObject()
                 .put("exchange", invocation.argument(1))
                 .put("write", invocation.argument(2))
                 .put("read", invocation.argument(3));
-        requirePatternsAccepted(invocation
-                .client()
-                .request(
-                        "PUT",
-                        PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0)),
-                        body));
+        requirePatternsAccepted(invocation.request(
+                "PUT", PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0)), body));
     }
 
     private static void clear(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Clearing permissions for user \"" + invocation.argument(0) + "\" in vhost \""
+        invocation.announce("Clearing permissions for user \"" + invocation.argument(0) + "\" in vhost \""
                 + invocation.vhost() + "\" ...");
         checkUserAndVhostExist(invocation);
 
         invocation
-                .client()
                 .request(
                         "DELETE", PercentEncoding.path("permissions", invocation.vhost(), invocation.argument(0)), null)
                 .requireOkOrMissing();
@@ -204,7 +191,6 @@ final class PermissionVerbs {
         checkUserAndVhostExist(invocation);
         String exchange = hasExchange ? PercentEncoding.path(invocation.argument(1)) : "";
         invocation
-                .client()
                 .request(
                         "DELETE",
                         PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0))
@@ -215,7 +201,7 @@ final class PermissionVerbs {
 
     private static void listForVhost(Invocation invocation, String kind, String label, List<String> columns) {
         NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.vhost(), kind), null);
+                invocation.request("GET", PercentEncoding.path("vhosts", invocation.vhost(), kind), null);
         invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
         new Listing(invocation, columns)
                 .addAll(response.bodyOrThrow(CtlException.noVhost(invocation.vhost())))
@@ -224,7 +210,7 @@ final class PermissionVerbs {
 
     private static Listing listForUser(Invocation invocation, String kind, String label, List<String> columns) {
         NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path("users", invocation.argument(0), kind), null);
+                invocation.request("GET", PercentEncoding.path("users", invocation.argument(0), kind), null);
         invocation.printInfo("Listing " + label + " for user \"" + invocation.argument(0) + "\" ...");
         return new Listing(invocation, columns)
                 .addAll(response.bodyOrThrow(UserVerbs.noSuchUser(invocation.argument(0))));

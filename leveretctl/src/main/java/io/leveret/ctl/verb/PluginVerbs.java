@@ -76,7 +76,7 @@ final class PluginVerbs {
                 .stream().filter(name -> matchesPattern(name, pattern)).toList();
         invocation.printInfo("Listing plugins with pattern \"" + pattern + "\" ...");
         if (invocation.isJson()) {
-            var json = ValueFormatter.NODE_FACTORY.objectNode();
+            var json = ValueFormatter.newObject();
             json.put("format", invocation.has("minimal") ? "minimal" : "normal");
             var plugins = json.putArray("plugins");
             for (String name : names) {
@@ -111,7 +111,6 @@ final class PluginVerbs {
         try {
             invocation.client().get("/node");
             JsonNode node = invocation
-                    .client()
                     .request("GET", PercentEncoding.path("nodes", invocation.node()), null)
                     .body();
             return Plugins.with(node.path("enabled_plugins").values().stream()
@@ -127,8 +126,7 @@ final class PluginVerbs {
         Path path = PluginFile.of(invocation).path();
         String file = path == null ? null : path.toString();
         if (invocation.isJson()) {
-            invocation.print(ValueFormatter.NODE_FACTORY
-                    .objectNode()
+            invocation.print(ValueFormatter.newObject()
                     .putNull("plugins_dir")
                     .putNull("plugins_expand_dir")
                     .put("enabled_plugins_file", file));
@@ -217,9 +215,7 @@ final class PluginVerbs {
                     + ". Until then its ports stay as they are.");
         }
         if (invocation.isJson()) {
-            var json = ValueFormatter.NODE_FACTORY
-                    .objectNode()
-                    .put("mode", isChanged || needsRestart ? "offline" : "online");
+            var json = ValueFormatter.newObject().put("mode", isChanged || needsRestart ? "offline" : "online");
             json.set("set", ValueFormatter.toNode(enabled));
             json.putArray("started");
             json.putArray("stopped");
@@ -255,8 +251,7 @@ final class PluginVerbs {
         }
         String message = capitalize(subjectPhrase(requested)) + " enabled on node " + invocation.node();
         invocation.printResult(
-                message,
-                ValueFormatter.NODE_FACTORY.objectNode().put("message", message).put("result", "ok"));
+                message, ValueFormatter.newObject().put("message", message).put("result", "ok"));
     }
 
     private static String subjectPhrase(List<String> names) {

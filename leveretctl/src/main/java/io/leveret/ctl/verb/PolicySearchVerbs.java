@@ -75,9 +75,8 @@ final class PolicySearchVerbs {
                     HealthVerbs.okResult(invocation));
             return;
         }
-        ObjectNode findings = ValueFormatter.NODE_FACTORY
-                .objectNode()
-                .put("message", "Cluster reported policies enabling classic queue mirroring");
+        ObjectNode findings =
+                ValueFormatter.newObject().put("message", "Cluster reported policies enabling classic queue mirroring");
         findings.putArray("policies").addAll(policies);
         findings.putArray("operator_policies").addAll(operatorPolicies);
         throw invocation.checkFailure(
@@ -100,7 +99,7 @@ final class PolicySearchVerbs {
         }
         String name = invocation.argument(0);
         NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path(type + "s", invocation.vhost(), name), null);
+                invocation.request("GET", PercentEncoding.path(type + "s", invocation.vhost(), name), null);
         invocation.printInfo(
                 "Listing policies that match " + type + " '" + name + "' in vhost '" + invocation.vhost() + "' ...");
         JsonNode object = response.bodyOrThrow(

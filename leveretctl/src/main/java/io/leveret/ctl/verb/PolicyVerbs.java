@@ -94,7 +94,7 @@ final class PolicyVerbs {
                     + invocation.argument(1) + "\" to \"" + definition + "\" with priority \"" + priority
                     + "\" for vhost \"" + invocation.vhost() + "\" ...");
         }
-        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode body = ValueFormatter.newObject();
         body.put("pattern", invocation.argument(1));
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
@@ -106,9 +106,8 @@ final class PolicyVerbs {
                 body.deepCopy().put("vhost", invocation.vhost()).put("name", invocation.argument(0)));
         NodeResponse response = invocation.has("dry-run")
                 ? Objects.requireNonNull(preview)
-                : invocation
-                        .client()
-                        .request("PUT", PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0)), body);
+                : invocation.request(
+                        "PUT", PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0)), body);
         if (response.isMissing()) {
             throw CtlException.noVhost(invocation.vhost());
         }
@@ -120,7 +119,7 @@ final class PolicyVerbs {
     private static @Nullable NodeResponse requestPreview(
             Invocation invocation, String method, String path, @Nullable JsonNode body) {
         try {
-            return invocation.client().request(method, path, body);
+            return invocation.request(method, path, body);
         } catch (CtlException timeout) {
             if (invocation.has("dry-run")) {
                 throw timeout;
@@ -173,7 +172,7 @@ final class PolicyVerbs {
         } else {
             invocation.printInfo("Clearing " + label + " \"" + invocation.argument(0) + "\" on vhost \""
                     + invocation.vhost() + "\" ...");
-            response = invocation.client().request("DELETE", path, null);
+            response = invocation.request("DELETE", path, null);
         }
         if (response.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
@@ -182,8 +181,7 @@ final class PolicyVerbs {
     }
 
     private static void list(Invocation invocation, String kind, String label) {
-        NodeResponse response =
-                invocation.client().request("GET", PercentEncoding.path(kind, invocation.vhost()), null);
+        NodeResponse response = invocation.request("GET", PercentEncoding.path(kind, invocation.vhost()), null);
         invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
         print(
                 invocation,

@@ -69,13 +69,12 @@ final class QueueOperationWaiter {
 
     /** Starts a rebalance, and waits until its replicas and leaders have moved. */
     static void rebalance(Invocation invocation, String query) {
-        ControlClient.requireOk(
-                invocation.client().request("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null));
+        invocation.call("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null);
         long startNanos = System.nanoTime();
         while (true) {
             NodeResponse response = Await.retry(
                     REPORT_SECONDS,
-                    () -> invocation.client().request("GET", "/rebalance/progress", null),
+                    () -> invocation.request("GET", "/rebalance/progress", null),
                     each -> !each.isOk() || each.body().path("ended").asBoolean());
             if (response.isMissing()) {
                 invocation.printInfo(

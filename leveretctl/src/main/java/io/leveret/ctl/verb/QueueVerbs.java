@@ -89,18 +89,18 @@ final class QueueVerbs {
     }
 
     private static void sync(Invocation invocation) {
-        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        NodeResponse queue = invocation.request("GET", path(invocation), null);
         invocation.printInfo("Synchronising " + describeQueue(invocation, "in") + " ...");
         JsonNode view = ControlClient.requireOk(queue).body();
         if (!view.has("slave_nodes")) {
             throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
-        ControlClient.requireOk(invocation.client().request("POST", path(invocation, "actions"), actionBody("sync")));
+        invocation.call("POST", path(invocation, "actions"), actionBody("sync"));
         QueueOperationWaiter.awaitInSync(invocation, path(invocation));
     }
 
     private static void cancelSync(Invocation invocation) {
-        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        NodeResponse queue = invocation.request("GET", path(invocation), null);
         invocation.printInfo("Stopping synchronising " + describeQueue(invocation, "in") + " ...");
         boolean isSyncing = ControlClient.requireOk(queue).body().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
@@ -108,15 +108,12 @@ final class QueueVerbs {
             invocation.print("not_syncing");
             return;
         }
-        ControlClient.requireOk(
-                invocation.client().request("POST", path(invocation, "actions"), actionBody("cancel_sync")));
+        invocation.call("POST", path(invocation, "actions"), actionBody("cancel_sync"));
     }
 
     private static void trace(Invocation invocation) {
         invocation.printInfo("Waiting for the next message of " + describeQueue(invocation, "in") + " ...");
-        JsonNode steps = ControlClient.requireOk(invocation.client().request("GET", path(invocation, "trace"), null))
-                .body()
-                .path("steps");
+        JsonNode steps = invocation.call("GET", path(invocation, "trace"), null).path("steps");
         if (steps.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
@@ -139,7 +136,7 @@ final class QueueVerbs {
     }
 
     private static ObjectNode actionBody(String name) {
-        return ValueFormatter.NODE_FACTORY.objectNode().put("action", name);
+        return ValueFormatter.newObject().put("action", name);
     }
 
     private static void rebalance(Invocation invocation) {
@@ -169,7 +166,7 @@ final class QueueVerbs {
     }
 
     private static void delete(Invocation invocation) {
-        NodeResponse queue = invocation.client().request("GET", path(invocation), null);
+        NodeResponse queue = invocation.request("GET", path(invocation), null);
         String condition = (invocation.has("if-empty") ? " if queue is empty" : "")
                 + (invocation.has("if-empty") && invocation.has("if-unused") ? " and" : "")
                 + (invocation.has("if-unused") ? " if queue is unused" : "");
@@ -177,7 +174,7 @@ final class QueueVerbs {
         JsonNode readyCount = queue.bodyOrThrow(CtlException.error(CtlException.USAGE, "Queue not found"))
                 .path("messages_ready");
         String query = "?if-empty=" + invocation.has("if-empty") + "&if-unused=" + invocation.has("if-unused");
-        NodeResponse response = invocation.client().request("DELETE", path(invocation) + query, null);
+        NodeResponse response = invocation.request("DELETE", path(invocation) + query, null);
         if (response.isMissing()) {
             throw CtlException.error(CtlException.USAGE, "Queue not found");
         }
@@ -193,8 +190,7 @@ final class QueueVerbs {
     }
 
     private static void purge(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Purging " + describeQueue(invocation, "in") + " ...");
-        ControlClient.requireOk(invocation.client().request("DELETE", path(invocation, "contents"), null));
+        invocation.announce("Purging " + describeQueue(invocation, "in") + " ...");
+        invocation.call("DELETE", path(invocation, "contents"), null);
     }
 }

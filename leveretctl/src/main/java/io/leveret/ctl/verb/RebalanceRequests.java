@@ -12,7 +12,6 @@ final class RebalanceRequests {
 
     static void preview(Invocation invocation, String query) {
         JsonNode plan = invocation
-                .client()
                 .request("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
                 .bodyOrThrow(unsupportedOptionError(invocation, "--dry-run"));
         List<String> lines = new ArrayList<>();
@@ -37,7 +36,6 @@ final class RebalanceRequests {
             return;
         }
         JsonNode result = invocation
-                .client()
                 .request("DELETE", "/rebalance/queues", null)
                 .bodyOrThrow(unsupportedOptionError(invocation, "--cancel"));
         int count = result.path("cancelled").asInt();

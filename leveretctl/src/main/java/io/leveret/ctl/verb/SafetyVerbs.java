@@ -44,7 +44,7 @@ final class SafetyVerbs {
             throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
         String query = modes.get(0) + "=" + PercentEncoding.encode(String.join(",", invocation.arguments()));
-        ControlClient.NodeResponse response = invocation.client().request("GET", "/what-if?" + query, null);
+        ControlClient.NodeResponse response = invocation.request("GET", "/what-if?" + query, null);
         JsonNode forecast = response.bodyOrThrow(CtlException.error(
                 CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + invocation.node()));
         invocation.printResult(formatForecast(forecast), forecast);

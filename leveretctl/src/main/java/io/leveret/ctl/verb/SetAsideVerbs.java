@@ -123,7 +123,7 @@ final class SetAsideVerbs {
     private static void discard(Invocation invocation) {
         for (JsonNode element : selectEntries(invocation)) {
             ControlClient.NodeResponse response =
-                    invocation.client().request("DELETE", LIST_PATH + PercentEncoding.path(id(element)), null);
+                    invocation.request("DELETE", LIST_PATH + PercentEncoding.path(id(element)), null);
             if (isGone(invocation, element, response)) {
                 warnGone(invocation, element);
             } else {
@@ -175,18 +175,18 @@ final class SetAsideVerbs {
 
     private static ControlClient.NodeResponse restore(Invocation invocation, JsonNode entry, int seconds) {
         String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
-        ObjectNode initialRequest = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode initialRequest = ValueFormatter.newObject();
         JsonNode step = invocation.has("queue")
                 ? initialRequest.put("vhost", invocation.vhost()).put("name", invocation.option("queue"))
                 : initialRequest;
         long lastReported = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.NodeResponse response = invocation.client().request("POST", path, request);
+            ControlClient.NodeResponse response = invocation.request("POST", path, request);
             if (!isFinal(response)) {
                 invocation.printInfo("Waiting up to " + seconds + " s: " + response.reason());
-                response = Await.retry(
-                        seconds, () -> invocation.client().request("POST", path, request), SetAsideVerbs::isFinal);
+                response =
+                        Await.retry(seconds, () -> invocation.request("POST", path, request), SetAsideVerbs::isFinal);
             }
             step = response.body();
             if (!response.isOk() || step.path("done").asBoolean(false)) {

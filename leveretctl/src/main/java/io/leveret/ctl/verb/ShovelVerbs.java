@@ -40,13 +40,10 @@ final class ShovelVerbs {
         invocation.printInfo("Deleting shovel " + invocation.argument(0) + " in vhost " + invocation.vhost());
         requireFound(
                 invocation,
-                invocation
-                        .client()
-                        .request(
-                                "DELETE",
-                                PercentEncoding.path(
-                                        "parameters", "shovel", invocation.vhost(), invocation.argument(0)),
-                                null));
+                invocation.request(
+                        "DELETE",
+                        PercentEncoding.path("parameters", "shovel", invocation.vhost(), invocation.argument(0)),
+                        null));
     }
 
     private static void restart(Invocation invocation) {
@@ -54,12 +51,10 @@ final class ShovelVerbs {
                 + invocation.vhost() + " ...");
         requireFound(
                 invocation,
-                invocation
-                        .client()
-                        .request(
-                                "POST",
-                                PercentEncoding.path("shovels", invocation.vhost(), invocation.argument(0), "restart"),
-                                null));
+                invocation.request(
+                        "POST",
+                        PercentEncoding.path("shovels", invocation.vhost(), invocation.argument(0), "restart"),
+                        null));
     }
 
     private static void requireFound(Invocation invocation, NodeResponse response) {

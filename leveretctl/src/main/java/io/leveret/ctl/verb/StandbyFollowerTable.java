@@ -43,8 +43,7 @@ final class StandbyFollowerTable {
     }
 
     private static ObjectNode row(JsonNode vhost) {
-        return ValueFormatter.NODE_FACTORY
-                .objectNode()
+        return ValueFormatter.newObject()
                 .put("vhost", vhost.path("vhost").asString())
                 .put("role", vhost.path("role").asString());
     }

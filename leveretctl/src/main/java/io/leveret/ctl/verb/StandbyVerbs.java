@@ -84,12 +84,10 @@ final class StandbyVerbs {
     }
 
     private static void follow(Invocation invocation) {
-        NodeResponse response = invocation
-                .client()
-                .request(
-                        "PUT",
-                        PercentEncoding.path("standby", invocation.vhost()),
-                        Map.of("uris", parseUris(invocation), "force", invocation.has("force")));
+        NodeResponse response = invocation.request(
+                "PUT",
+                PercentEncoding.path("standby", invocation.vhost()),
+                Map.of("uris", parseUris(invocation), "force", invocation.has("force")));
         if (response.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
@@ -110,7 +108,7 @@ final class StandbyVerbs {
 
     /** Fetches the vhosts that belong to a cluster pair. A node running release 0.3.0 has none. */
     private static List<JsonNode> fetchPairedVhosts(Invocation invocation) {
-        NodeResponse response = invocation.client().request("GET", "/standby", null);
+        NodeResponse response = invocation.request("GET", "/standby", null);
         return response.isMissing()
                 ? List.of()
                 : ControlClient.requireOk(response).body().values().stream()
@@ -215,12 +213,10 @@ final class StandbyVerbs {
 
     private static void switchOver(Invocation invocation) {
         for (String vhost : passiveVhosts(invocation, "the switchover")) {
-            ControlClient.requireOk(invocation
-                    .client()
-                    .request(
-                            "POST",
-                            PercentEncoding.path("standby", vhost, "switchover"),
-                            Map.of("uris", parseUris(invocation))));
+            invocation.call(
+                    "POST",
+                    PercentEncoding.path("standby", vhost, "switchover"),
+                    Map.of("uris", parseUris(invocation)));
             invocation.printInfo("Switching over virtual host '" + vhost + "' ...");
             JsonNode active = awaitSwitchover(invocation, vhost);
             invocation.printInfo(
@@ -278,10 +274,8 @@ final class StandbyVerbs {
         }
         for (JsonNode element : vhosts) {
             String vhost = element.path("vhost").asString();
-            JsonNode previousStatus = ControlClient.requireOk(invocation
-                            .client()
-                            .request("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of()))
-                    .body();
+            JsonNode previousStatus =
+                    invocation.call("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of());
             JsonNode lag = previousStatus.path("link").path("lag_ms");
             if (previousStatus.has("link") && !lag.isNumber()) {
                 invocation.print("Virtual host '" + vhost
@@ -293,16 +287,11 @@ final class StandbyVerbs {
         }
         for (JsonNode link : legacyLinks) {
             String vhost = link.path("vhost").asString();
-            ControlClient.requireOk(invocation
-                    .client()
-                    .request(
-                            "DELETE",
-                            PercentEncoding.path(
-                                    "parameters",
-                                    "shovel",
-                                    vhost,
-                                    link.path("name").asString()),
-                            null));
+            invocation.call(
+                    "DELETE",
+                    PercentEncoding.path(
+                            "parameters", "shovel", vhost, link.path("name").asString()),
+                    null);
             invocation.printInfo(
                     link.has("lag_seconds")
                             ? promotionMessage(vhost, link.path("lag_seconds").asLong())
@@ -312,9 +301,7 @@ final class StandbyVerbs {
     }
 
     private static void forgetRemoteCluster(Invocation invocation) {
-        ControlClient.requireOk(invocation
-                .client()
-                .request("POST", PercentEncoding.path("standby", invocation.vhost(), "forget"), Map.of()));
+        invocation.call("POST", PercentEncoding.path("standby", invocation.vhost(), "forget"), Map.of());
         invocation.printInfo("Virtual host '" + invocation.vhost()
                 + "' has deleted the URIs of the other cluster, and no longer connects to it.");
     }

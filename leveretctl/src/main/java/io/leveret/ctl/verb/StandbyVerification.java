@@ -73,8 +73,7 @@ final class StandbyVerification {
         int rowsBefore = rows.size();
         long comparedBefore = sum("compared");
         while (true) {
-            NodeResponse response =
-                    invocation.client().request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
+            NodeResponse response = invocation.request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
             if (response.isMissing()) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
@@ -32,8 +31,7 @@ final class StoreVerbs {
     }
 
     private static void printMetadataStore(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Status of metadata store on node " + invocation.node() + " ...");
+        invocation.announce("Status of metadata store on node " + invocation.node() + " ...");
         Listing listing = new Listing(invocation, List.of("Metadata Store"));
         listing.add(Map.of("Metadata Store", ValueFormatter.toNode("raft")));
         listing.printList();
@@ -42,11 +40,7 @@ final class StoreVerbs {
     private static void resetStatistics(Invocation invocation) {
         invocation.printInfo("Resetting statistics database "
                 + (invocation.has("all") ? "in all nodes" : "on node " + invocation.node()));
-        ControlClient.requireOk(invocation
-                .client()
-                .request(
-                        "DELETE",
-                        invocation.has("all") ? "/reset" : PercentEncoding.path("reset", invocation.node()),
-                        null));
+        invocation.call(
+                "DELETE", invocation.has("all") ? "/reset" : PercentEncoding.path("reset", invocation.node()), null);
     }
 }

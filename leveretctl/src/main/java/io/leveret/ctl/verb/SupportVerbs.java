@@ -101,11 +101,9 @@ final class SupportVerbs {
 
     /** Checks that the broker is running, then prints the message, and the value unless it is empty. */
     private static void printValue(Invocation invocation, String message, String value) {
-        invocation.client().get("/node");
-        invocation.printInfo(message);
+        invocation.announce(message);
         if (invocation.isJson()) {
-            invocation.print(
-                    ValueFormatter.NODE_FACTORY.objectNode().put("result", "ok").put("value", value));
+            invocation.print(ValueFormatter.newObject().put("result", "ok").put("value", value));
         } else if (!value.isEmpty()) {
             invocation.print(value);
         }
@@ -146,9 +144,9 @@ final class SupportVerbs {
 
     private static void printEnvironment(Invocation invocation) {
         JsonNode node = invocation.client().get(PercentEncoding.path("nodes", invocation.node()));
-        ObjectNode limits = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode limits = ValueFormatter.newObject();
         LIMITS.stream().filter(node::has).forEach(name -> limits.set(name, node.path(name)));
-        ObjectNode applications = ValueFormatter.NODE_FACTORY.objectNode().set("rabbit", limits);
+        ObjectNode applications = ValueFormatter.newObject().set("rabbit", limits);
         applications.set("leveret", invocation.client().get("/node/settings"));
         invocation.printInfo("Application environment of node " + invocation.node() + " ...");
         invocation.printResult(
@@ -179,8 +177,7 @@ final class SupportVerbs {
                 .toList();
         invocation.printInfo("Discovering peers nodes ...");
         invocation.printResult(
-                String.join("\n", names),
-                ValueFormatter.NODE_FACTORY.objectNode().set("nodes", ValueFormatter.toNode(names)));
+                String.join("\n", names), ValueFormatter.newObject().set("nodes", ValueFormatter.toNode(names)));
     }
 
     private static void resolve(Invocation invocation) {

@@ -1,15 +1,13 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
-import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.ByteSize;
 import java.util.List;
-import tools.jackson.databind.JsonNode;
+import java.util.Map;
 
 /** Commands that set the thresholds of the memory and disk alarms. */
 final class ThresholdVerbs {
@@ -22,8 +20,7 @@ final class ThresholdVerbs {
                         Group.MONITORING,
                         "Has no effect: free disk space is always monitored",
                         invocation -> {
-                            invocation.client().get("/node");
-                            invocation.printInfo("Node " + invocation.node() + " always monitors its free disk space");
+                            invocation.announce("Node " + invocation.node() + " always monitors its free disk space");
                         }),
                 Verb.of(
                                 "set_disk_free_limit",
@@ -45,23 +42,21 @@ final class ThresholdVerbs {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
             long bytes = parseBytes(invocation.argument(1));
-            invocation.client().get("/node");
-            invocation.printInfo("Setting memory threshold on " + invocation.node() + " to " + invocation.argument(1)
-                    + " bytes ...");
-            put(
+            setLimit(
                     invocation,
+                    "memory threshold",
                     "/node/memory-limit",
-                    ValueFormatter.NODE_FACTORY.objectNode().put("bytes", bytes));
+                    invocation.argument(1) + " bytes",
+                    Map.of("bytes", bytes));
             return;
         }
         double fraction = parseFraction(invocation.argument(0));
-        invocation.client().get("/node");
-        invocation.printInfo(
-                "Setting memory threshold on " + invocation.node() + " to " + invocation.argument(0) + " ...");
-        put(
+        setLimit(
                 invocation,
+                "memory threshold",
                 "/node/memory-limit",
-                ValueFormatter.NODE_FACTORY.objectNode().put("fraction", fraction));
+                invocation.argument(0),
+                Map.of("fraction", fraction));
     }
 
     private static void setDisk(Invocation invocation) {
@@ -70,27 +65,27 @@ final class ThresholdVerbs {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
             double multiplier = parseNumber(invocation.argument(1));
-            invocation.client().get("/node");
-            invocation.printInfo("Setting disk free limit on " + invocation.node() + " to " + invocation.argument(1)
-                    + " times the total RAM ...");
-            put(
+            setLimit(
                     invocation,
+                    "disk free limit",
                     "/node/disk-limit",
-                    ValueFormatter.NODE_FACTORY.objectNode().put("fraction", multiplier));
+                    invocation.argument(1) + " times the total RAM",
+                    Map.of("fraction", multiplier));
             return;
         }
         long bytes = parseBytes(invocation.argument(0));
-        invocation.client().get("/node");
-        invocation.printInfo(
-                "Setting disk free limit on " + invocation.node() + " to " + invocation.argument(0) + " bytes ...");
-        put(
+        setLimit(
                 invocation,
+                "disk free limit",
                 "/node/disk-limit",
-                ValueFormatter.NODE_FACTORY.objectNode().put("bytes", bytes));
+                invocation.argument(0) + " bytes",
+                Map.of("bytes", bytes));
     }
 
-    private static void put(Invocation invocation, String path, JsonNode body) {
-        ControlClient.requireOk(invocation.client().request("PUT", path, body));
+    private static void setLimit(
+            Invocation invocation, String label, String path, String value, Map<String, Number> body) {
+        invocation.announce("Setting " + label + " on " + invocation.node() + " to " + value + " ...");
+        invocation.call("PUT", path, body);
     }
 
     private static double parseFraction(String text) {

@@ -36,7 +36,7 @@ final class TimelineVerbs {
     private static void list(Invocation invocation) {
         String query = "last=" + PercentEncoding.encode(invocation.options().getOrDefault("last", DEFAULT_COUNT))
                 + "&kind=" + PercentEncoding.encode(invocation.options().getOrDefault("kind", ""));
-        ControlClient.NodeResponse response = invocation.client().request("GET", "/timeline?" + query, null);
+        ControlClient.NodeResponse response = invocation.request("GET", "/timeline?" + query, null);
         if (response.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + invocation.node());

@@ -1,6 +1,5 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.NodeResponse;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
@@ -69,8 +68,7 @@ final class UpgradeVerbs {
         if (isSingleNode) {
             invocation.printResult(
                     "Target node seems to be the only one in a single node cluster, the command does not apply",
-                    ValueFormatter.NODE_FACTORY
-                            .objectNode()
+                    ValueFormatter.newObject()
                             .put("message", "Target node is the only one in its cluster, the check does not apply")
                             .put("result", "ok"));
             return;
@@ -86,11 +84,7 @@ final class UpgradeVerbs {
         if (!response.isOk()) {
             String warning = "Warning: waiting does not help. " + HealthVerbs.describeFailure(response);
             invocation.printResult(
-                    warning,
-                    ValueFormatter.NODE_FACTORY
-                            .objectNode()
-                            .put("message", warning)
-                            .put("result", "ok"));
+                    warning, ValueFormatter.newObject().put("message", warning).put("result", "ok"));
         } else if (invocation.isJson()) {
             invocation.print("{\"result\":\"ok\"}");
         }
@@ -103,7 +97,6 @@ final class UpgradeVerbs {
     /** Whether the node is in maintenance mode. */
     static boolean isDrained(Invocation invocation) {
         return invocation
-                .client()
                 .request("GET", MAINTENANCE_PATH, null)
                 .body()
                 .path("draining")
@@ -115,7 +108,7 @@ final class UpgradeVerbs {
                 + " into maintenance mode. The node will no longer serve any client traffic!");
         String path = MAINTENANCE_PATH + (invocation.has("sync") ? "?sync=true" : "");
         setMaintenance(invocation, "PUT", path);
-        NodeResponse networkCheck = invocation.client().request("GET", "/health/checks/network-partitions", null);
+        NodeResponse networkCheck = invocation.request("GET", "/health/checks/network-partitions", null);
         SafetyVerbs.networkProblems(networkCheck.body()).forEach(invocation::warn);
         int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
         Await.until(
@@ -145,12 +138,11 @@ final class UpgradeVerbs {
     }
 
     private static void setMaintenance(Invocation invocation, String method, String path) {
-        ControlClient.requireOk(invocation.client().request(method, path, null));
+        invocation.call(method, path, null);
     }
 
     private static void rebalance(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Executing post upgrade tasks...");
+        invocation.announce("Executing post upgrade tasks...");
         invocation.printInfo("Rebalancing queue masters...");
         QueueOperationWaiter.rebalance(invocation, "");
     }

@@ -84,7 +84,7 @@ final class UserVerbs {
     }
 
     private static @Nullable JsonNode fetchUser(Invocation invocation) {
-        NodeResponse response = invocation.client().request("GET", path(invocation), null);
+        NodeResponse response = invocation.request("GET", path(invocation), null);
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
@@ -120,7 +120,7 @@ final class UserVerbs {
         }
         String password = readPassword(invocation, 1);
         ObjectNode body = invocation.has("pre-hashed-password")
-                ? ValueFormatter.NODE_FACTORY.objectNode().put("password_hash", password)
+                ? ValueFormatter.newObject().put("password_hash", password)
                 : passwordBody(password);
         putUser(invocation, body.set("tags", ValueFormatter.NODE_FACTORY.arrayNode()));
         invocation.printInfo("Done. Don't forget to grant the user permissions to some virtual hosts! See '"
@@ -128,13 +128,13 @@ final class UserVerbs {
     }
 
     private static ObjectNode passwordBody(String password) {
-        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode body = ValueFormatter.newObject();
         // An empty hash means that the user cannot log in with a password.
         return password.isEmpty() ? body.put("password_hash", "") : body.put("password", password);
     }
 
     private static void putUser(Invocation invocation, JsonNode body) {
-        ControlClient.requireOk(invocation.client().request("PUT", path(invocation), body));
+        invocation.call("PUT", path(invocation), body);
     }
 
     private static void authenticate(Invocation invocation) {
@@ -154,9 +154,8 @@ final class UserVerbs {
 
     /** Returns the user, or null for wrong credentials. Throws if they cannot be verified, e.g. when throttled. */
     static @Nullable JsonNode verifyCredentials(Invocation invocation, String user, String password) {
-        NodeResponse response = invocation
-                .client()
-                .request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
+        NodeResponse response =
+                invocation.request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
         return response.status() == 401
                 ? null
                 : ControlClient.requireOk(response).body();
@@ -164,8 +163,7 @@ final class UserVerbs {
 
     /** Builds the body of an authentication request, which is treated as a login from localhost. */
     static ObjectNode credentials(String user, String password) {
-        return ValueFormatter.NODE_FACTORY
-                .objectNode()
+        return ValueFormatter.newObject()
                 .put("username", user)
                 .put("password", password)
                 .put("peer_host", "127.0.0.1");
@@ -194,7 +192,7 @@ final class UserVerbs {
                 invocation.arguments().subList(1, invocation.arguments().size());
         invocation.printInfo(
                 "Setting tags for user \"" + invocation.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
-        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode body = ValueFormatter.newObject();
         body.set("password_hash", requireExisting(invocation, user).path("password_hash"));
         body.set("hashing_algorithm", requireExisting(invocation, user).path("hashing_algorithm"));
         body.set("tags", ValueFormatter.toNode(tags));
@@ -202,10 +200,8 @@ final class UserVerbs {
     }
 
     private static void delete(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Deleting user \"" + invocation.argument(0) + "\" ...");
+        invocation.announce("Deleting user \"" + invocation.argument(0) + "\" ...");
         invocation
-                .client()
                 .request("DELETE", path(invocation), null)
                 .bodyOrThrow(CtlException.error(
                         CtlException.NO_USER, "User \"" + invocation.argument(0) + "\" does not exist"));
@@ -224,16 +220,12 @@ final class UserVerbs {
             JsonNode limits = invocation.client().get("/user-limits");
             invocation.printInfo("Listing limits for all users ...");
             Listing listing = new Listing(invocation, List.of("user", "limits"));
-            limits.forEach(element -> listing.add(Map.of(
-                    "user",
-                    element.path("user"),
-                    "limits",
-                    ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
+            limits.forEach(listing::addWithJsonValue);
             listing.printList();
             return;
         }
         String user = invocation.options().getOrDefault("user", "guest");
-        NodeResponse response = invocation.client().request("GET", PercentEncoding.path("user-limits", user), null);
+        NodeResponse response = invocation.request("GET", PercentEncoding.path("user-limits", user), null);
         invocation.printInfo("Listing limits for user \"" + user + "\" ...");
         JsonNode first = response.bodyOrThrow(noSuchUser(user)).path(0);
         invocation.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
@@ -244,8 +236,7 @@ final class UserVerbs {
     }
 
     private static void setLimits(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting user limits to \"" + invocation.argument(1) + "\" for user \""
+        invocation.announce("Setting user limits to \"" + invocation.argument(1) + "\" for user \""
                 + invocation.argument(0) + "\" ...");
         JsonNode limits = PolicyVerbs.parseJson(invocation.argument(1));
         List<String> supportedLimits = List.of("max-connections", "max-channels");
@@ -262,10 +253,9 @@ final class UserVerbs {
             throw noSuchUser(invocation.argument(0));
         }
         limits.properties().forEach(entry -> {
-            ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode().set("value", entry.getValue());
-            NodeResponse response = invocation
-                    .client()
-                    .request("PUT", PercentEncoding.path("user-limits", invocation.argument(0), entry.getKey()), body);
+            ObjectNode body = ValueFormatter.newObject().set("value", entry.getValue());
+            NodeResponse response = invocation.request(
+                    "PUT", PercentEncoding.path("user-limits", invocation.argument(0), entry.getKey()), body);
             ControlClient.requireOk(response);
         });
     }
@@ -278,7 +268,6 @@ final class UserVerbs {
                 + " for user \"" + user + "\" ...");
         for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(invocation.argument(1))) {
             invocation
-                    .client()
                     .request("DELETE", PercentEncoding.path("user-limits", user, limit), null)
                     .requireOkOrMissing();
         }

@@ -11,7 +11,6 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.PercentEncoding;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -55,8 +54,7 @@ final class VhostVerbs {
                         Group.VHOSTS,
                         "Has no effect: every virtual host runs on every node",
                         invocation -> {
-                            invocation.client().get("/node");
-                            invocation.printInfo("All virtual hosts run on all running nodes");
+                            invocation.announce("All virtual hosts run on all running nodes");
                         }),
                 Verb.of("clear_vhost_limits", Group.VHOSTS, "Clears virtual host limits", VhostVerbs::clearLimits)
                         .withOptions(Option.VHOST),
@@ -90,14 +88,12 @@ final class VhostVerbs {
     }
 
     private static void add(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Adding vhost \"" + invocation.argument(0) + "\" ...");
+        invocation.announce("Adding vhost \"" + invocation.argument(0) + "\" ...");
         save(invocation);
     }
 
     private static void update(Invocation invocation) {
-        NodeResponse existing =
-                invocation.client().request("GET", PercentEncoding.path("vhosts", invocation.argument(0)), null);
+        NodeResponse existing = invocation.request("GET", PercentEncoding.path("vhosts", invocation.argument(0)), null);
         invocation.printInfo("Updating metadata of vhost \"" + invocation.argument(0) + "\" ...");
         if (existing.isMissing()) {
             throw CtlException.noVhost(invocation.argument(0));
@@ -106,7 +102,7 @@ final class VhostVerbs {
     }
 
     private static void save(Invocation invocation) {
-        ObjectNode body = ValueFormatter.NODE_FACTORY.objectNode();
+        ObjectNode body = ValueFormatter.newObject();
         if (invocation.has("description")) {
             body.put("description", invocation.option("description"));
         }
@@ -122,15 +118,12 @@ final class VhostVerbs {
                             .strip()
                             .split("\\s*,\\s*"))));
         }
-        ControlClient.requireOk(
-                invocation.client().request("PUT", PercentEncoding.path("vhosts", invocation.argument(0)), body));
+        invocation.call("PUT", PercentEncoding.path("vhosts", invocation.argument(0)), body);
     }
 
     private static void delete(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Deleting vhost \"" + invocation.argument(0) + "\" ...");
+        invocation.announce("Deleting vhost \"" + invocation.argument(0) + "\" ...");
         invocation
-                .client()
                 .request("DELETE", PercentEncoding.path("vhosts", invocation.argument(0)), null)
                 .bodyOrThrow(CtlException.noVhost(invocation.argument(0)));
     }
@@ -138,13 +131,9 @@ final class VhostVerbs {
     private static void trace(Invocation invocation, boolean isEnabled) {
         invocation.printInfo(
                 (isEnabled ? "Starting" : "Stopping") + " tracing for vhost \"" + invocation.vhost() + "\" ...");
+        checkExists(invocation);
         String path = PercentEncoding.path("vhosts", invocation.vhost());
-        if (invocation.client().request("GET", path, null).isMissing()) {
-            throw CtlException.noVhost(invocation.vhost());
-        }
-        ControlClient.requireOk(invocation
-                .client()
-                .request("PUT", path, ValueFormatter.NODE_FACTORY.objectNode().put("tracing", isEnabled)));
+        invocation.call("PUT", path, ValueFormatter.newObject().put("tracing", isEnabled));
         invocation.printOutcome("Trace " + (isEnabled ? "enabled" : "disabled") + " for vhost " + invocation.vhost());
     }
 
@@ -155,12 +144,12 @@ final class VhostVerbs {
         invocation.printInfo("Setting tags for virtual host \"" + invocation.argument(0) + "\" to ["
                 + String.join(", ", tags) + "] ...");
         String path = PercentEncoding.path("vhosts", invocation.argument(0));
-        if (invocation.client().request("GET", path, null).isMissing()) {
+        if (invocation.request("GET", path, null).isMissing()) {
             throw CtlException.error(
                     CtlException.DATA_ERROR, "Virtual host \"" + invocation.argument(0) + "\" does not exist");
         }
-        JsonNode body = ValueFormatter.NODE_FACTORY.objectNode().set("tags", ValueFormatter.toNode(tags));
-        ControlClient.requireOk(invocation.client().request("PUT", path, body));
+        JsonNode body = ValueFormatter.newObject().set("tags", ValueFormatter.toNode(tags));
+        invocation.call("PUT", path, body);
     }
 
     private static void list(Invocation invocation) {
@@ -170,9 +159,8 @@ final class VhostVerbs {
         new Listing(invocation, columns).addAll(vhosts).printStream();
     }
 
-    private static void checkExists(Invocation invocation) {
+    static void checkExists(Invocation invocation) {
         if (invocation
-                .client()
                 .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
                 .isMissing()) {
             throw CtlException.noVhost(invocation.vhost());
@@ -182,7 +170,7 @@ final class VhostVerbs {
     private static void listLimits(Invocation invocation) {
         String path =
                 invocation.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", invocation.vhost());
-        NodeResponse response = invocation.client().request("GET", path, null);
+        NodeResponse response = invocation.request("GET", path, null);
         invocation.printInfo(
                 invocation.has("global")
                         ? "Listing limits for all vhosts ..."
@@ -193,11 +181,7 @@ final class VhostVerbs {
         JsonNode limits = ControlClient.requireOk(response).body();
         if (invocation.has("global") || invocation.isJson()) {
             Listing listing = new Listing(invocation, List.of("vhost", "limits"));
-            limits.forEach(element -> listing.add(Map.of(
-                    "vhost",
-                    element.path("vhost"),
-                    "limits",
-                    ValueFormatter.toNode(ValueFormatter.sortedJson(element.path("value"))))));
+            limits.forEach(listing::addWithJsonValue);
             listing.printList();
             return;
         }
@@ -206,8 +190,7 @@ final class VhostVerbs {
     }
 
     private static void setLimits(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Setting vhost limits to \"" + invocation.argument(0) + "\" for vhost \""
+        invocation.announce("Setting vhost limits to \"" + invocation.argument(0) + "\" for vhost \""
                 + invocation.vhost() + "\" ...");
         JsonNode limits = PolicyVerbs.parseJson(invocation.argument(0));
         checkExists(invocation);
@@ -221,20 +204,16 @@ final class VhostVerbs {
                                     + entry.getValue() + "}] in limits\n");
                 });
         limits.properties()
-                .forEach(entry -> ControlClient.requireOk(invocation
-                        .client()
-                        .request(
-                                "PUT",
-                                PercentEncoding.path("vhost-limits", invocation.vhost(), entry.getKey()),
-                                ValueFormatter.NODE_FACTORY.objectNode().set("value", entry.getValue()))));
+                .forEach(entry -> ControlClient.requireOk(invocation.request(
+                        "PUT",
+                        PercentEncoding.path("vhost-limits", invocation.vhost(), entry.getKey()),
+                        ValueFormatter.newObject().set("value", entry.getValue()))));
     }
 
     private static void clearLimits(Invocation invocation) {
-        invocation.client().get("/node");
-        invocation.printInfo("Clearing vhost \"" + invocation.vhost() + "\" limits ...");
+        invocation.announce("Clearing vhost \"" + invocation.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
             invocation
-                    .client()
                     .request("DELETE", PercentEncoding.path("vhost-limits", invocation.vhost(), limit), null)
                     .requireOkOrMissing();
         }
@@ -242,7 +221,6 @@ final class VhostVerbs {
 
     private static void restartVhost(Invocation invocation) {
         boolean isMissing = invocation
-                .client()
                 .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
                 .isMissing();
         String location = "'" + invocation.vhost() + "' on node '" + invocation.node() + "'";

@@ -85,10 +85,7 @@ sealed interface LinkRequest {
     /** @throws CodecException if the bytes are not a valid request of this version */
     static LinkRequest decode(byte[] bytes) {
         RecordReader in = new RecordReader(bytes);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("a replication request of version", version);
-        }
+        in.expectVersion("a replication request of version", VERSION);
         int type = in.getByte();
         LinkRequest request = switch (type) {
             case 1 -> new Hello();

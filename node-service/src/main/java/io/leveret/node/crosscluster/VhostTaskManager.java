@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one task for each eligible vhost that this node {@linkplain #owner owns}, as the metadata changes. Thread-safe. */
+/** Runs one task for each eligible vhost of which this node is the {@link #owner}. Thread-safe. */
 public abstract class VhostTaskManager<T extends VhostTaskManager.Task> implements MetadataListener, AutoCloseable {
     interface Task {
         void start();

@@ -97,11 +97,7 @@ final class FileAppender {
 
     void force() throws IOException, FsyncFailedException {
         flush();
-        try {
-            file.force();
-        } catch (IOException e) {
-            throw new FsyncFailedException(file.name(), e);
-        }
+        file.forceOrFail();
         unforcedBytes = 0;
     }
 }

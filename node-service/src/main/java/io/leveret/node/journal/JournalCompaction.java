@@ -340,11 +340,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         for (int offset = 0; offset < bytes; offset += ZEROS.length) {
             file.write(ByteBuffer.wrap(ZEROS, 0, Math.min(ZEROS.length, bytes - offset)), spareFilledBytes + offset);
         }
-        try {
-            file.force();
-        } catch (IOException e) {
-            throw new FsyncFailedException(file.name(), e);
-        }
+        file.forceOrFail();
     }
 
     // ---- callable from any thread

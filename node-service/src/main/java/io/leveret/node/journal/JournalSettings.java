@@ -92,14 +92,4 @@ public record JournalSettings(
                 64L * MIB,
                 TimeUnit.MILLISECONDS.toNanos(100));
     }
-
-    /** Returns the defaults for a large disk and heap. */
-    public static JournalSettings standard() {
-        return standard(Long.MAX_VALUE, Long.MAX_VALUE);
-    }
-
-    /** Small files, for tests. */
-    public static JournalSettings small() {
-        return new JournalSettings(64 << 10, 2, 64 << 10, MIB, 256 << 10, 64L * MIB, TimeUnit.MILLISECONDS.toNanos(10));
-    }
 }

@@ -16,6 +16,15 @@ interface LogFile {
     /** Runs fdatasync. After a failure the content of the disk is unknown. */
     void force() throws IOException;
 
+    /** Like {@link #force}, but reports a failure as fatal. */
+    default void forceOrFail() throws FsyncFailedException {
+        try {
+            force();
+        } catch (IOException e) {
+            throw new FsyncFailedException(name(), e);
+        }
+    }
+
     long size() throws IOException;
 
     void truncate(long size) throws IOException;

@@ -36,8 +36,6 @@ final class RecordFraming {
     static final int INDEX = 246;
     static final int STATE = 247;
 
-    static final int MAX_TYPE = 255;
-
     /** A mark is the first record of each chunk. It holds the durable position at the time of writing. */
     static final int MARK_LENGTH = HEADER_BYTES + Long.BYTES;
 

@@ -221,11 +221,7 @@ final class WriteAheadLog {
 
     private void force(LogFile file) throws FsyncFailedException {
         long start = counters.now();
-        try {
-            file.force();
-        } catch (IOException e) {
-            throw new FsyncFailedException(file.name(), e);
-        }
+        file.forceOrFail();
         counters.recordFsync(counters.now() - start);
     }
 

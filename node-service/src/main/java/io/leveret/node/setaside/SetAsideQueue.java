@@ -35,10 +35,7 @@ public record SetAsideQueue(
     /** @throws CodecException if the bytes are corrupt, or have an unknown version */
     static SetAsideQueue decode(String id, byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("version", version);
-        }
+        in.expectVersion("version", VERSION);
         QueueDefinition queue = in.getFlag() && ChangeCodec.read(in) instanceof DefinitionChange.DeclareQueue declared
                 ? declared.queue()
                 : null;

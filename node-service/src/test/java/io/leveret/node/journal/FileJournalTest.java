@@ -33,7 +33,7 @@ class FileJournalTest {
     private final List<String> faults = new CopyOnWriteArrayList<>();
 
     private FileJournal open() throws Exception {
-        return open(JournalSettings.small());
+        return open(JournalSizes.SMALL);
     }
 
     private FileJournal open(JournalSettings settings) throws Exception {
@@ -126,7 +126,7 @@ class FileJournalTest {
 
     @Test
     void aCommitMakesRecordsDurableAndNotifiesTheListeners() throws Exception {
-        JournalSettings small = JournalSettings.small();
+        JournalSettings small = JournalSizes.SMALL;
         // With these settings nothing becomes durable without a commit during the test.
         JournalSettings patient = new JournalSettings(
                 small.logFileBytes(),
@@ -161,7 +161,7 @@ class FileJournalTest {
 
     @Test
     void aLargeRecordDoesNotStayInMemoryAfterItWasRead() throws Exception {
-        try (FileJournal journal = open(JournalSettings.standard())) {
+        try (FileJournal journal = open(JournalSizes.STANDARD)) {
             journal.recover(new StreamOwner(journal));
             long position = journal.append(1, 1, 0, ByteBuffer.allocate(2 * FileWindow.BYTES));
             journal.commit();

@@ -19,7 +19,7 @@ class GroupGatheringTest {
     void onlyACommitDuringAnFsyncMakesTheNextGroupWait() throws IOException {
         RecordedFaults faults = new RecordedFaults();
         try (FileJournal journal =
-                new FileJournal(new DiskStorage(directory, 8), JournalSettings.small(), new SystemClock(), faults)) {
+                new FileJournal(new DiskStorage(directory, 8), JournalSizes.SMALL, new SystemClock(), faults)) {
             journal.recover(new StreamOwner(journal));
             Runnable publish = () -> {
                 journal.append(1, 1, 0, ByteBuffer.allocate(8));

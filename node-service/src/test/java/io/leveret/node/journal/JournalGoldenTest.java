@@ -110,7 +110,7 @@ class JournalGoldenTest {
         changed.putInt(12, (int) crc.getValue());
         storage.open(log).write(changed.rewind(), 0);
 
-        org.assertj.core.api.Assertions.assertThatThrownBy(() -> new SteppedJournal(storage, JournalSettings.small()))
+        org.assertj.core.api.Assertions.assertThatThrownBy(() -> new SteppedJournal(storage, JournalSizes.SMALL))
                 .rootCause()
                 .hasMessageContainingAll(log + "", "journal version " + version);
     }

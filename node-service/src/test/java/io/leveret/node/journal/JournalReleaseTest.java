@@ -219,7 +219,7 @@ class JournalReleaseTest {
     void aJournalThatHasUsedAllFileNumbersSaysSo() {
         SimulatedStorage old = new SimulatedStorage(new Random(8));
         old.open("spare-00000000ffffffff");
-        assertThatThrownBy(() -> new SteppedJournal(old, JournalSettings.small()))
+        assertThatThrownBy(() -> new SteppedJournal(old, JournalSizes.SMALL))
                 .hasRootCauseMessage("the journal has used all of its 4294967295 file numbers");
     }
 

@@ -33,7 +33,7 @@ import io.leveret.node.control.spi.ControlContext;
 import io.leveret.node.control.spi.MemberControl;
 import io.leveret.node.control.spi.NodeControl;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
@@ -101,7 +101,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         SecureRandomness randomness = new SecureRandomness();
         EventLoops loops = new EventLoops(2, faults);
         FileJournal journal =
-                opened.add(FileJournal.open(directory.resolve("journal"), JournalSettings.small(), clock, faults));
+                opened.add(FileJournal.open(directory.resolve("journal"), JournalSizes.SMALL, clock, faults));
         opened.add(loops);
         store = metadata.node(name, 1, UUID.randomUUID());
         opened.add(store::close);

@@ -9,7 +9,7 @@ import io.leveret.node.StoredNode;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.journal.CheckpointReader;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.RecoveryVisitor;
 import io.leveret.node.runtime.FileTree;
 import io.leveret.node.runtime.RecordedFaults;
@@ -152,7 +152,7 @@ class StoredVersionsTest {
     @Test
     void aRecordOfAQueue() throws IOException {
         try (FileJournal journal = FileJournal.open(
-                data.resolve("journal"), JournalSettings.standard(), new SystemClock(), new RecordedFaults())) {
+                data.resolve("journal"), JournalSizes.STANDARD, new SystemClock(), new RecordedFaults())) {
             journal.recover(new Unread());
             journal.append(1, LATER, 0, ByteBuffer.wrap(new byte[] {LATER}));
         }

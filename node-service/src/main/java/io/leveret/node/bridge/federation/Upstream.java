@@ -44,7 +44,5 @@ record Upstream(
     record LinkUsers(
             @Nullable Creator sourceUser,
             @Nullable Creator setCreator,
-            @Nullable Creator targetUser) {
-        static final LinkUsers OPERATOR = new LinkUsers(null, null, null);
-    }
+            @Nullable Creator targetUser) {}
 }

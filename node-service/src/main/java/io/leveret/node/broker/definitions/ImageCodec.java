@@ -68,10 +68,7 @@ public final class ImageCodec {
     }
 
     private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameterReader) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("definitions of version", version);
-        }
+        in.expectVersion("definitions of version", VERSION);
         try {
             return readFields(in, parameterReader);
         } catch (IllegalArgumentException e) {

@@ -287,6 +287,14 @@ public final class RecordReader {
         return constants[ordinal];
     }
 
+    /** Reads a version byte, and throws {@link CodecException#unknown} unless it has the expected value. */
+    public void expectVersion(String fieldName, int expected) {
+        int version = getByte();
+        if (version != expected) {
+            throw CodecException.unknown(fieldName, version);
+        }
+    }
+
     /** Checks that the whole record was read. Trailing bytes indicate an unknown format version. */
     public void expectEnd() {
         if (remaining() != 0) {

@@ -149,10 +149,7 @@ public final class CommandCodec {
 
     private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> commandReader) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("a command of version", version);
-        }
+        in.expectVersion("a command of version", VERSION);
         try {
             ProposalId proposalId = new ProposalId(
                     readNode(in), SnapshotCodec.readUuid(in), in.getVarint(), in.getVarint(), in.getVarint());

@@ -73,10 +73,7 @@ public record ForceBootReport(List<Line> lines) {
         try {
             if (content.isPresent()) {
                 RecordReader in = RecordReader.ofChecksummed(content.get());
-                int version = in.getByte();
-                if (version != VERSION) {
-                    throw CodecException.unknown("version", version);
-                }
+                in.expectVersion("version", VERSION);
                 for (int remaining = in.getCount(); remaining > 0; remaining--) {
                     MajorityReport.ReplicaRef queue = new MajorityReport.ReplicaRef(
                             in.getShortText(), in.getShortText(), in.getVarint(), in.getVarint());

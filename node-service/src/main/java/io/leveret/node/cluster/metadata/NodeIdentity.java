@@ -75,10 +75,7 @@ public final class NodeIdentity {
     private static NodeIdentity read(AtomicFile file, byte[] bytes) throws IOException {
         try {
             RecordReader in = RecordReader.ofChecksummed(bytes);
-            int version = in.getByte();
-            if (version != VERSION) {
-                throw CodecException.unknown("version", version);
-            }
+            in.expectVersion("version", VERSION);
             NodeIdentity identity = new NodeIdentity(file, SnapshotCodec.readUuid(in), in.getVarint());
             in.expectEnd();
             return identity;

@@ -5,7 +5,6 @@ import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
 import io.leveret.node.broker.queue.core.QueueLeader;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -201,8 +200,8 @@ sealed interface LeaderQuery<T> {
             int count = in.getInt();
             List<ConsumerStatistics> consumers = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                String id = text(in);
-                String tag = text(in);
+                String id = RemoteFrame.text(in);
+                String tag = RemoteFrame.text(in);
                 int flags = in.get();
                 consumers.add(new ConsumerStatistics(
                         id, tag, (flags & 1) != 0, (flags & 2) != 0, in.getInt(), (flags & 4) != 0));
@@ -233,16 +232,6 @@ sealed interface LeaderQuery<T> {
         private static void text(ByteBuffer out, String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             out.putShort((short) bytes.length).put(bytes);
-        }
-
-        private static String text(ByteBuffer in) {
-            int length = in.getShort() & 0xffff;
-            if (length > in.remaining()) {
-                throw new BufferUnderflowException();
-            }
-            byte[] bytes = new byte[length];
-            in.get(bytes);
-            return new String(bytes, StandardCharsets.UTF_8);
         }
     }
 }

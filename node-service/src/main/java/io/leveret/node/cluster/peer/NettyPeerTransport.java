@@ -61,14 +61,9 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         client.setMembers(members);
     }
 
-    /**
-     * Checks whether a node would accept this one, without opening a link. Used at startup to report a wrong secret
-     * immediately.
-     */
-    public CompletionStage<PeerProbeResult> probe(InetSocketAddress address) {
-        CompletableFuture<PeerProbeResult> result = new CompletableFuture<>();
-        client.probe(address, result::complete);
-        return result;
+    /** Performs the handshake with a node without opening a link, for tests. */
+    void probe(InetSocketAddress address, PeerClient.ConnectCallback callback) {
+        client.probe(address, callback);
     }
 
     /**

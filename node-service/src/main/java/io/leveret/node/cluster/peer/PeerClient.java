@@ -83,7 +83,7 @@ final class PeerClient {
     }
 
     /** Receives the result of a connection attempt. Exactly one method is called, once, from an arbitrary thread. */
-    private interface ConnectCallback {
+    interface ConnectCallback {
         void onAuthenticated(AuthenticatedConnection connection, ResumePosition position);
 
         void onRefused(String peer, PeerRefusal reason);
@@ -91,23 +91,8 @@ final class PeerClient {
         void onFailed(String reason);
     }
 
-    void probe(InetSocketAddress address, Consumer<PeerProbeResult> callback) {
-        new OutboundConnection(address, "", new ConnectCallback() {
-            @Override
-            public void onAuthenticated(AuthenticatedConnection connection, ResumePosition position) {
-                callback.accept(new PeerProbeResult.Accepted(connection.peer()));
-            }
-
-            @Override
-            public void onRefused(String peer, PeerRefusal reason) {
-                callback.accept(new PeerProbeResult.Refused(peer.isEmpty() ? address.toString() : peer, reason));
-            }
-
-            @Override
-            public void onFailed(String reason) {
-                callback.accept(new PeerProbeResult.Unreachable(reason));
-            }
-        });
+    void probe(InetSocketAddress address, ConnectCallback callback) {
+        new OutboundConnection(address, "", callback);
     }
 
     /** Result of a TCP probe, which connects and immediately disconnects. */

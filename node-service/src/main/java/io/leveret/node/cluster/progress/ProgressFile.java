@@ -53,10 +53,7 @@ public record ProgressFile(
     }
 
     private static ProgressFile decode(RecordReader in) {
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("version", version);
-        }
+        in.expectVersion("version", VERSION);
         ProgressMark localMark = ProgressMark.read(in);
         Map<NodeName, ProgressMark> peerMarks = new HashMap<>();
         for (int remaining = in.getCount(); remaining > 0; remaining--) {

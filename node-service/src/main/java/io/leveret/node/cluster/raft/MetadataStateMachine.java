@@ -52,9 +52,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Ratis state machine, which holds the image and applies the log to it. Ratis calls all mutating methods on one
- * thread, in log order; {@link #image} is thread-safe. A corrupt snapshot or log entry stops the node, because its
- * image would diverge from the other nodes'. So does running out of memory. A command whose rule throws is refused
- * instead.
+ * thread, in log order. A corrupt snapshot or log entry stops the node, because its image would diverge from the other
+ * nodes'. So does running out of memory. A command whose rule throws is refused instead.
  */
 final class MetadataStateMachine extends BaseStateMachine {
     /** Receives state machine events, on the apply thread. */
@@ -87,10 +86,6 @@ final class MetadataStateMachine extends BaseStateMachine {
     MetadataStateMachine(Listener listener, FaultHandler faultHandler) {
         this.listener = listener;
         this.faultHandler = faultHandler;
-    }
-
-    ClusterImage image() {
-        return image;
     }
 
     @Override

@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  *     may be affected
  */
 record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
-    static final CorruptReplicas NONE = new CorruptReplicas(Map.of(), false);
 
     private static final Logger LOG = LoggerFactory.getLogger(CorruptReplicas.class);
     private static final int MAX_LOGGED_QUEUES = 100;

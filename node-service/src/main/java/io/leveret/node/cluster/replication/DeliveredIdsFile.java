@@ -59,10 +59,7 @@ public final class DeliveredIdsFile {
 
     private static RecordReader openReader(byte[] bytes) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
-        int version = in.getByte();
-        if (version != VERSION) {
-            throw CodecException.unknown("version", version);
-        }
+        in.expectVersion("version", VERSION);
         return in;
     }
 

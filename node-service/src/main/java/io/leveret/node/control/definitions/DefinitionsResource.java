@@ -63,7 +63,7 @@ public final class DefinitionsResource {
 
     /** @param targetVhost the vhost to import all objects into; null if each object names its own */
     private HandlerResponse importAll(ControlRequest request, @Nullable VhostName targetVhost) {
-        String node = resources.context().store().localNode().value();
+        String node = resources.store().localNode().value();
         BiConsumer<Integer, Integer> progress =
                 (done, total) -> activeImports.put(request, new ImportProgress(node, request.author(), done, total));
         try {

@@ -8,6 +8,7 @@ import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.runtime.Interruption;
+import io.leveret.node.runtime.Pause;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -39,6 +40,16 @@ public final class Await {
     /** Waits for the outcome of a change, and throws if the change was refused. */
     public static Outcome outcome(CompletionStage<Outcome> stage) {
         return throwIfRefused(result(stage));
+    }
+
+    /** Sleeps, and rejects the request if the node stops meanwhile. */
+    public static void sleepMillis(long millis) {
+        try {
+            Pause.sleepMillis(millis);
+        } catch (InterruptedException e) {
+            Interruption.restore();
+            throw ControlApiException.unavailable("this node is stopping");
+        }
     }
 
     static Outcome throwIfRefused(Outcome outcome) {

@@ -61,8 +61,7 @@ final class MigrationDrainCheck {
         do {
             sleep(POLL_INTERVAL_MILLIS);
             if (clock.nanoTime() - startNanos > CLOSE_TIMEOUT_NANOS) {
-                throw notFinishedError(
-                        "the bridges on " + resources.context().store().localNode() + " did not close in time");
+                throw notFinishedError("the bridges on " + resources.store().localNode() + " did not close in time");
             }
         } while (resources.context().bridges().localBridges().stream()
                 .anyMatch(bridge -> BridgeManager.isSuspendable(bridge.plan())));

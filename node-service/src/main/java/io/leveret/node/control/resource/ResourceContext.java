@@ -11,6 +11,7 @@ import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -63,6 +64,10 @@ public final class ResourceContext {
             throw ControlApiException.unavailable(BROKER_STOPPED_REASON);
         }
         return context;
+    }
+
+    public MetadataStore store() {
+        return context().store();
     }
 
     /**

@@ -33,7 +33,7 @@ import io.leveret.node.cluster.raft.StoredMetadata;
 import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.HeapBudget;
 import io.leveret.node.runtime.MessagePool;
@@ -108,7 +108,7 @@ final class ClusterBroker implements AutoCloseable {
             SecureRandomness randomness = new SecureRandomness();
             EventLoops loops = opened(new EventLoops(2, faults));
             FileJournal journal =
-                    opened(FileJournal.open(directory.resolve(name.value()), JournalSettings.small(), clock, faults));
+                    opened(FileJournal.open(directory.resolve(name.value()), JournalSizes.SMALL, clock, faults));
             store = opened(metadata.node(name, 1, UUID.randomUUID()));
             transport = opened(new NettyPeerTransport(
                     new PeerConfig(name, 1, new InetSocketAddress("127.0.0.1", 0), "secret".getBytes(UTF_8), 10_000),

@@ -29,8 +29,8 @@ class UpstreamReaderTest {
 
     @Test
     void defaultsAreThoseOfRabbitMq() {
-        Upstream upstream =
-                UpstreamReader.read(parameter(UpstreamReader.UPSTREAM, LEAST), Map.of(), Upstream.LinkUsers.OPERATOR);
+        Upstream upstream = UpstreamReader.read(
+                parameter(UpstreamReader.UPSTREAM, LEAST), Map.of(), new Upstream.LinkUsers(null, null, null));
         assertThat(upstream.prefetch()).isEqualTo(1000);
         assertThat(upstream.reconnectSeconds()).isEqualTo(5);
         assertThat(upstream.ackMode()).isEqualTo(AckMode.ON_CONFIRM);
@@ -48,7 +48,7 @@ class UpstreamReaderTest {
         Upstream upstream = UpstreamReader.read(
                 parameter(UpstreamReader.UPSTREAM, value),
                 Map.of("upstream", "north", "exchange", "y", "max-hops", 3),
-                Upstream.LinkUsers.OPERATOR);
+                new Upstream.LinkUsers(null, null, null));
         assertThat(upstream.exchange()).isEqualTo("y");
         assertThat(upstream.maxHops()).isEqualTo(3);
         assertThat(upstream.addresses()).hasSize(2);

@@ -9,7 +9,7 @@ import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.ReplicaProblem;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.testing.ErrorLines;
 import java.nio.file.Path;
 import java.util.Map;
@@ -189,7 +189,7 @@ class BrokenQueueTest {
     /** The journal asks each queue what it still needs, also one whose state has just been lost. */
     @Test
     void aBrokenQueueKeepsItsMessagesWhileTheLogIsReleased() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a")) {
             cluster.declare("q", "a");
             cluster.declare("other", "a");
             publish(cluster, "a", 500);

@@ -33,6 +33,7 @@ import io.leveret.node.cluster.replication.ReplicationSettings;
 import io.leveret.node.journal.HangingFiles;
 import io.leveret.node.journal.Journal;
 import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.SecureRandomness;
@@ -77,7 +78,7 @@ final class ClusterFixture implements AutoCloseable {
     }
 
     ClusterFixture(Path directory, long tickMillis, String... names) throws IOException {
-        this(directory, JournalSettings.standard(), 256 << 20, tickMillis, names);
+        this(directory, JournalSizes.STANDARD, 256 << 20, tickMillis, names);
     }
 
     ClusterFixture(Path directory, JournalSettings journalSettings, long bodyBytesMax, String... names)

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.ReplicaProbe;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +24,7 @@ class LogReleaseTest {
 
     @Test
     void theLogIsReleasedDuringConstantReads() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a")) {
             cluster.declare("q", "a");
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
             publisher.publish(10, "first", true);

@@ -14,7 +14,7 @@ import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.cluster.metadata.ClusterCommand;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.testing.ErrorLines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -319,7 +319,7 @@ class MirroredQueueClusterTest {
 
     @Test
     void aQueueLargerThanMemoryAndLogSurvivesARestart() throws Exception {
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a", "b")) {
             cluster.policy(".*", Map.of("ha-mode", "all", "ha-sync-mode", "automatic"));
             cluster.declare("q", "a", "b");
             cluster.declare("other", "b", "a");
@@ -387,7 +387,7 @@ class MirroredQueueClusterTest {
     @Test
     void messagesLostOnTheLeadersDiskWaitForARestartingMirror() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -410,7 +410,7 @@ class MirroredQueueClusterTest {
     @Test
     void messagesLostOnTheLeadersDiskAreReadFromAMirror() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 1 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 1 << 20, "a", "b")) {
             cluster.declare("q", "a", "b");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);

@@ -9,7 +9,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.journal.CheckpointReader;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.RecoveryVisitor;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SystemClock;
@@ -59,7 +59,7 @@ class ReturningNodeTest {
     @Test
     void aCorruptReplicaKeepsTheRestEvenIfTheFirstStartAfterTheCorruptionFails() throws Exception {
         ErrorLines.expect("is corrupt");
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 64 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 64 << 20, "a", "b")) {
             cluster.declare("q", "a");
             String filler = "x".repeat(1000);
             TestPublisher publisher = cluster.node("a").publisher("q", 0);
@@ -85,7 +85,7 @@ class ReturningNodeTest {
 
     /** Fills the log far beyond its limit, with records of a stream that is dropped afterwards. */
     private static void fillWithDropped(Path data, RecordedFaults faults) throws IOException {
-        try (FileJournal journal = FileJournal.open(data, JournalSettings.small(), new SystemClock(), faults)) {
+        try (FileJournal journal = FileJournal.open(data, JournalSizes.SMALL, new SystemClock(), faults)) {
             journal.recover(new NobodyVisited());
             for (int record = 0; record < 100; record++) {
                 // The type of a paged message, whose content a start does not read.
@@ -125,7 +125,7 @@ class ReturningNodeTest {
     @Test
     void theJournalReleasesNothingBeforeTheClusterKnowsOfTheCorruption() throws Exception {
         RecordedFaults faults = new RecordedFaults();
-        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSettings.small(), 64 << 20, "a", "b")) {
+        try (ClusterFixture cluster = new ClusterFixture(directory, JournalSizes.SMALL, 64 << 20, "a", "b")) {
             cluster.kill("a");
             fillWithDropped(directory.resolve("a"), faults);
 

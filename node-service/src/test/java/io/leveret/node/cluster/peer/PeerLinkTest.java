@@ -159,8 +159,7 @@ class PeerLinkTest {
     @Test
     void aHostNameWithoutAddressMakesAPeerUnreachable() throws Exception {
         End a = new End(A, "secret", 10_000);
-        assertThat(a.transport
-                        .probe(InetSocketAddress.createUnresolved("nobody.invalid", 1))
+        assertThat(PeerProbeResult.probe(a.transport, InetSocketAddress.createUnresolved("nobody.invalid", 1))
                         .toCompletableFuture()
                         .get(60, TimeUnit.SECONDS))
                 .isEqualTo(new PeerProbeResult.Unreachable("cannot resolve host nobody.invalid"));
@@ -193,8 +192,7 @@ class PeerLinkTest {
     private static PeerProbeResult probe(End from, End to) {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", to.port);
         return await().until(
-                        () -> from.transport
-                                .probe(address)
+                        () -> PeerProbeResult.probe(from.transport, address)
                                 .toCompletableFuture()
                                 .get(30, TimeUnit.SECONDS),
                         answer -> !(answer instanceof PeerProbeResult.Unreachable));

@@ -144,8 +144,7 @@ class PeerTlsTest {
     }
 
     private static PeerProbeResult probe(End from, End to) throws Exception {
-        return from.transport
-                .probe(new InetSocketAddress("127.0.0.1", to.port))
+        return PeerProbeResult.probe(from.transport, new InetSocketAddress("127.0.0.1", to.port))
                 .toCompletableFuture()
                 .get(15, TimeUnit.SECONDS);
     }

@@ -16,7 +16,7 @@ import io.leveret.node.cluster.replication.core.Seams;
 import io.leveret.node.journal.CheckpointBytes;
 import io.leveret.node.journal.CheckpointWriter;
 import io.leveret.node.journal.FileJournal;
-import io.leveret.node.journal.JournalSettings;
+import io.leveret.node.journal.JournalSizes;
 import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.RecordedFaults;
@@ -52,7 +52,7 @@ class ReplicaDiskTest {
     private final RecordedFaults faults = new RecordedFaults();
 
     private FileJournal open() throws IOException {
-        return FileJournal.open(directory, JournalSettings.small(), new SystemClock(), faults);
+        return FileJournal.open(directory, JournalSizes.SMALL, new SystemClock(), faults);
     }
 
     private ReplicaDisk disk(FileJournal journal, ReplicaState state) {

@@ -184,10 +184,7 @@ public final class ReplicaCheckpoint {
          * @throws CodecException if the input is not a valid checkpoint
          */
         public Restored(RecordReader in) {
-            int version = in.getByte();
-            if (version != VERSION) {
-                throw CodecException.unknown("checkpoint of version", version);
-            }
+            in.expectVersion("checkpoint of version", VERSION);
             MessageId end = in.getId();
             MessageId baseEnd = in.getId();
             state = new ReplicaState(

@@ -107,7 +107,7 @@ public final class AuthenticationResource {
         if (login == null) {
             throw ControlApiException.loginFailed();
         }
-        DefinitionsImage image = resources.context().store().image();
+        DefinitionsImage image = resources.store().image();
         if (login.hasInternalPermissions() && image.user(login.user()) == null) {
             throw ControlApiException.loginFailed();
         }
@@ -175,7 +175,7 @@ public final class AuthenticationResource {
     }
 
     private List<AuthBackendView> localBackends() {
-        String node = resources.context().store().localNode().value();
+        String node = resources.store().localNode().value();
         List<ResilientAuthBackend> backends = authenticator().externalBackends();
         Await.result(CompletableFuture.allOf(backends.stream()
                 .map(backend -> backend.probe().toCompletableFuture())
@@ -186,9 +186,9 @@ public final class AuthenticationResource {
     }
 
     private List<AuthBackendView> backendsOfAllNodes() {
-        ClusterImage image = resources.context().store().cluster();
+        ClusterImage image = resources.store().cluster();
         List<CompletionStage<List<AuthBackendView>>> remoteBackends =
-                image.otherLiveNodes(resources.context().store().localNode()).stream()
+                image.otherLiveNodes(resources.store().localNode()).stream()
                         .map(node -> backendsOf(node, image))
                         .toList();
         List<AuthBackendView> backends = new ArrayList<>(localBackends());

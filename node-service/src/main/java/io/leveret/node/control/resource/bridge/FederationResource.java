@@ -50,7 +50,7 @@ public final class FederationResource {
     }
 
     private List<FederationLinkView> localLinks() {
-        String self = resources.context().store().localNode().value();
+        String self = resources.store().localNode().value();
         List<FederationLinkView> links = new ArrayList<>();
         for (BridgeManager.RunningBridge bridge : bridges().localBridges()) {
             if (bridge.plan() instanceof FederationLink link) {
@@ -95,7 +95,7 @@ public final class FederationResource {
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
         NodeName owner = new NodeName(String.valueOf(link.node()));
-        if (!owner.equals(resources.context().store().localNode())) {
+        if (!owner.equals(resources.store().localNode())) {
             return resources
                     .cluster()
                     .forward(

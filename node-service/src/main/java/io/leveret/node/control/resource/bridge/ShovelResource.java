@@ -49,7 +49,7 @@ public final class ShovelResource {
         if (owner == null) {
             throw ControlApiException.notFound();
         }
-        if (!owner.equals(resources.context().store().localNode())) {
+        if (!owner.equals(resources.store().localNode())) {
             return resources
                     .cluster()
                     .forward(

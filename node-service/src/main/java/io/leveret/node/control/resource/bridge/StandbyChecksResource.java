@@ -7,6 +7,7 @@ import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.Feature;
+import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -15,8 +16,6 @@ import io.leveret.node.control.resource.RequestForwarder;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.crosscluster.LinkException;
 import io.leveret.node.crosscluster.VhostTaskManager;
-import io.leveret.node.runtime.Interruption;
-import io.leveret.node.runtime.Pause;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -61,7 +60,7 @@ public final class StandbyChecksResource {
                         return HandlerResponse.ok(resources
                                 .requireWritable()
                                 .pairManager()
-                                .verify(vhost, queue, cursor, StandbyChecksResource::pause));
+                                .verify(vhost, queue, cursor, () -> Await.sleepMillis(PAUSE_MILLIS)));
                     } catch (LinkException e) {
                         throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
                     }
@@ -76,15 +75,6 @@ public final class StandbyChecksResource {
             throw ControlApiException.badRequest(field + " must be a string");
         }
         return value.stringValue();
-    }
-
-    private static void pause() {
-        try {
-            Pause.sleepMillis(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Interruption.restore();
-            throw ControlApiException.unavailable("this node is stopping");
-        }
     }
 
     private HandlerResponse forgetPair(ControlRequest request) {

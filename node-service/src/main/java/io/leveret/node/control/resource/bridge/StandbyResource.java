@@ -75,7 +75,7 @@ public final class StandbyResource {
                     .follow(vhost, uris, request.json().path("force").asBoolean(false));
             return HandlerResponse.ok(warning == null ? Map.of() : Map.of("warning", warning));
         } catch (LinkException e) {
-            if (isNew && resources.context().store().image().allQueues(vhost).isEmpty()) {
+            if (isNew && resources.store().image().allQueues(vhost).isEmpty()) {
                 resources.submit(request, new DefinitionChange.DeleteVhost(vhost));
             }
             throw toApiError(e);

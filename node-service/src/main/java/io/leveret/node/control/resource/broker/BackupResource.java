@@ -102,7 +102,7 @@ public final class BackupResource {
         }
         String path =
                 PercentEncoding.path("backup", request.pathParam("vhost"), request.pathParam("queue")) + "/" + action;
-        if (leader.equals(resources.context().store().localNode())) {
+        if (leader.equals(resources.store().localNode())) {
             return null;
         }
         HandlerResponse response = resources.cluster().forward(leader, "POST", path, body);

@@ -126,12 +126,14 @@ public final class ConnectionResource {
         if (!includeConsumers) {
             return channels;
         }
-        Map<String, List<ConsumerView>> consumers = ConsumerViews.of(
-                        reports,
-                        new QueueViews(
-                                resources.cluster(), resources.context().store().cluster(), List.of()))
-                .stream()
-                .collect(Collectors.groupingBy(consumer -> consumer.channel().name()));
+        Map<String, List<ConsumerView>> consumers =
+                ConsumerViews.of(
+                                reports,
+                                new QueueViews(
+                                        resources.cluster(), resources.store().cluster(), List.of()))
+                        .stream()
+                        .collect(Collectors.groupingBy(
+                                consumer -> consumer.channel().name()));
         return channels.stream()
                 .map(channel -> withConsumers(channel, consumers.getOrDefault(channel.name(), List.of())))
                 .toList();

@@ -191,7 +191,7 @@ public final class ExchangeResource {
         var vhost = resources.vhost(request, name.vhost());
         Map<String, Object> arguments = Json.toMap(body.path("arguments"));
         AccessRefusedException refusalIfNew = resources.permissions(request).checkDeclareExchange(name, arguments);
-        boolean exists = resources.context().store().image().exchange(name) != null;
+        boolean exists = resources.store().image().exchange(name) != null;
         Await.result(vhost.declareExchange(
                 new ExchangeDefinition(
                         name,

@@ -185,7 +185,7 @@ public final class QueueResource {
             return forwardedResponse;
         }
         var vhost = resources.vhost(request, name.vhost());
-        boolean exists = resources.context().store().image().queue(name) != null;
+        boolean exists = resources.store().image().queue(name) != null;
         Await.result(vhost.declareQueue(
                 new QueueDeclaration(
                         name.value(), false, flag(body, "durable"), false, flag(body, "auto_delete"), arguments),
@@ -226,7 +226,7 @@ public final class QueueResource {
     }
 
     private void requireExists(QueueName name) {
-        DefinitionsImage image = resources.context().store().image();
+        DefinitionsImage image = resources.store().image();
         if (image.queue(name) == null
                 && resources.cluster().image().definitions().queue(name) == null) {
             throw ControlApiException.notFound();
@@ -272,7 +272,7 @@ public final class QueueResource {
         if (!action.equals(QueueAction.SYNC) && !action.equals(QueueAction.CANCEL_SYNC)) {
             throw ControlApiException.badRequest(List.of("unknown", action));
         }
-        QueueDefinition queue = resources.context().store().image().queue(name);
+        QueueDefinition queue = resources.store().image().queue(name);
         if (action.equals(QueueAction.CANCEL_SYNC)
                 && queue != null
                 && queue.type().replicatesByMajority()) {

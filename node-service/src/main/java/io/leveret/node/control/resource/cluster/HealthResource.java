@@ -75,7 +75,7 @@ public final class HealthResource {
     }
 
     private String localName() {
-        return resources.context().store().localNode().value();
+        return resources.store().localNode().value();
     }
 
     private static HandlerResponse ok() {
@@ -117,7 +117,7 @@ public final class HealthResource {
 
     /** Checks that all live nodes are known to reach each other. */
     private HandlerResponse checkNetworkPartitions() {
-        if (!resources.context().store().hasMajority()) {
+        if (!resources.store().hasMajority()) {
             return failed(Map.of("status", "failed", "reason", QuorumRisk.PAUSED.reason()));
         }
         Connectivity connectivity = probe(resources.cluster().image());
@@ -245,7 +245,7 @@ public final class HealthResource {
 
     /** Fails if stopping this node would make a mirrored queue unavailable or incomplete. */
     private HandlerResponse checkMirrorSyncCritical() {
-        MetadataStore store = resources.context().store();
+        MetadataStore store = resources.store();
         ClusterImage image = resources.cluster().image();
         boolean hasMajority = store.hasMajority();
         Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
@@ -273,7 +273,7 @@ public final class HealthResource {
 
     private HandlerResponse checkQuorumCritical() {
         ClusterImage image = resources.cluster().image();
-        MetadataStore store = resources.context().store();
+        MetadataStore store = resources.store();
         boolean hasMajority = store.hasMajority();
         Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
         QuorumRisk risk = hasMajority

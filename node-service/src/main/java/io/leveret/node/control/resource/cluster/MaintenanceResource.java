@@ -25,8 +25,6 @@ import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.NodeReport;
 import io.leveret.node.metrics.NodeReport.Part;
 import io.leveret.node.metrics.QueueReport;
-import io.leveret.node.runtime.Interruption;
-import io.leveret.node.runtime.Pause;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -173,12 +171,7 @@ public final class MaintenanceResource {
     /** Measures how many messages enter and leave each queue over a short interval. */
     private Map<QueueName, Long> measureLoads() {
         Map<QueueName, Long> before = messageTotals();
-        try {
-            Pause.sleepMillis(TimeUnit.SECONDS.toMillis(LOAD_SAMPLE_SECONDS));
-        } catch (InterruptedException e) {
-            Interruption.restore();
-            throw ControlApiException.unavailable("this node is stopping");
-        }
+        Await.sleepMillis(TimeUnit.SECONDS.toMillis(LOAD_SAMPLE_SECONDS));
         Map<QueueName, Long> loads = messageTotals();
         loads.replaceAll((queue, total) -> Math.max(0, total - before.getOrDefault(queue, total)));
         return loads;
