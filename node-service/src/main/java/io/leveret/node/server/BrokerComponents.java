@@ -116,9 +116,10 @@ final class BrokerComponents {
         PeerTransport transport = dependencies.transport();
         EventLoops loops = dependencies.loops();
         NodeClock clock = dependencies.clock();
+        LocalReplicas replicas = dependencies.replicas();
         queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                 store,
-                dependencies.replicas(),
+                replicas,
                 transport,
                 loops.next(),
                 clock,
@@ -129,7 +130,7 @@ final class BrokerComponents {
         permissions = new Permissions(store);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
         authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
-        dependencies.replicas().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
+        replicas.setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);
         ClusterUsage usage = new ClusterUsage(() -> peersWithClients(store));
         LinkServices linkServices = newLinkServices(resources);
         links = new ReplicationLinks(linkServices);
@@ -153,14 +154,11 @@ final class BrokerComponents {
         clients.connections().pruneDeletedExchanges(store);
         SafetyLog.start(
                 store,
-                queue -> dependencies
-                        .replicas()
-                        .status(queue)
-                        .thenApply(status -> status == null ? 0 : status.leaderMissingCount()),
+                queue -> replicas.status(queue).thenApply(status -> status == null ? 0 : status.leaderMissingCount()),
                 loops.all().get(0));
         store.addListener(new ConnectionEvictor(clients.connections(), store));
         memoryMonitor = resources.add(new MemoryMonitor());
-        alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), dependencies.replicas());
+        alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), replicas);
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
         clients.connections().publishEvents(events);
         alarms.publishEvents(events);

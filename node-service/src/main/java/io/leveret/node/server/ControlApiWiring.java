@@ -77,6 +77,8 @@ final class ControlApiWiring {
                 dependencies.journal()::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), components.vhosts::queueDeclareCount);
         dependencies.store().addListener(churn);
+        MessageMoveManager moves = new MessageMoveManager(
+                config.nodeName(), dependencies.store(), dependencies.clock(), components.vhosts, components.pool);
         LocalStatistics statistics = new LocalStatistics(
                 nodeInfo,
                 components.clients.connections(),
@@ -97,12 +99,7 @@ final class ControlApiWiring {
                 new AlarmThresholds(components.memoryMonitor, components.diskMonitor),
                 components.clients.connections()::closeConnection,
                 components.planner,
-                new MessageMoveManager(
-                        config.nodeName(),
-                        dependencies.store(),
-                        dependencies.clock(),
-                        components.vhosts,
-                        components.pool),
+                moves,
                 components.bridges,
                 components.links,
                 components.pairManager,

@@ -202,65 +202,53 @@ public final class PolicyValidation {
 
     private static Map<String, Check> generalChecks() {
         Map<String, Check> checks = new LinkedHashMap<>();
-        checks.put(PolicyKeys.ALTERNATE_EXCHANGE, checkWithSuffix(isName(), " is not a valid alternate exchange name"));
-        checks.put(
-                PolicyKeys.DEAD_LETTER_EXCHANGE,
-                checkWithSuffix(isName(), " is not a valid dead letter exchange name"));
-        checks.put(
-                PolicyKeys.DEAD_LETTER_ROUTING_KEY,
-                checkWithSuffix(isName(), " is not a valid dead letter routing key"));
-        checks.put(
+        put(checks, PolicyKeys.ALTERNATE_EXCHANGE, isName(), " is not a valid alternate exchange name");
+        put(checks, PolicyKeys.DEAD_LETTER_EXCHANGE, isName(), " is not a valid dead letter exchange name");
+        put(checks, PolicyKeys.DEAD_LETTER_ROUTING_KEY, isName(), " is not a valid dead letter routing key");
+        put(
+                checks,
                 PolicyKeys.DEAD_LETTER_STRATEGY,
-                checkWithSuffix(isOneOf("at-most-once", "at-least-once"), " is not a valid dead letter strategy"));
-        checks.put(PolicyKeys.MESSAGE_TTL, checkWithSuffix(isIntegerAtLeast(0), " is not a valid message TTL"));
-        checks.put(PolicyKeys.EXPIRES, checkWithSuffix(isIntegerAtLeast(1), " is not a valid queue expiry"));
-        checks.put(PolicyKeys.MAX_LENGTH, checkWithSuffix(isIntegerAtLeast(0), " is not a valid maximum length"));
-        checks.put(
-                PolicyKeys.MAX_LENGTH_BYTES,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid maximum length in bytes"));
-        checks.put(
-                PolicyKeys.MAX_IN_MEMORY_LENGTH,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid maximum memory in bytes"));
-        checks.put(
-                PolicyKeys.MAX_IN_MEMORY_BYTES,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid maximum memory in bytes"));
-        checks.put(PolicyKeys.DELIVERY_LIMIT, checkWithSuffix(isIntegerAtLeast(0), " is not a valid delivery limit"));
-        checks.put(
+                isOneOf("at-most-once", "at-least-once"),
+                " is not a valid dead letter strategy");
+        put(checks, PolicyKeys.MESSAGE_TTL, isIntegerAtLeast(0), " is not a valid message TTL");
+        put(checks, PolicyKeys.EXPIRES, isIntegerAtLeast(1), " is not a valid queue expiry");
+        put(checks, PolicyKeys.MAX_LENGTH, isIntegerAtLeast(0), " is not a valid maximum length");
+        put(checks, PolicyKeys.MAX_LENGTH_BYTES, isIntegerAtLeast(0), " is not a valid maximum length in bytes");
+        put(checks, PolicyKeys.MAX_IN_MEMORY_LENGTH, isIntegerAtLeast(0), " is not a valid maximum memory in bytes");
+        put(checks, PolicyKeys.MAX_IN_MEMORY_BYTES, isIntegerAtLeast(0), " is not a valid maximum memory in bytes");
+        put(checks, PolicyKeys.DELIVERY_LIMIT, isIntegerAtLeast(0), " is not a valid delivery limit");
+        put(
+                checks,
                 PolicyKeys.OVERFLOW,
-                checkWithSuffix(
-                        isOneOf("drop-head", "reject-publish", "reject-publish-dlx"),
-                        " is not a valid overflow value"));
-        checks.put(
-                PolicyKeys.QUEUE_MODE, checkWithSuffix(isOneOf("default", "lazy"), " is not a valid queue-mode value"));
-        checks.put(
+                isOneOf("drop-head", "reject-publish", "reject-publish-dlx"),
+                " is not a valid overflow value");
+        put(checks, PolicyKeys.QUEUE_MODE, isOneOf("default", "lazy"), " is not a valid queue-mode value");
+        put(
+                checks,
                 PolicyKeys.QUEUE_VERSION,
-                checkWithSuffix(
-                        isIntegerAtLeast(1).and(value -> ((Number) value).longValue() <= 2),
-                        " is not a valid queue-version value"));
-        checks.put(
+                isIntegerAtLeast(1).and(value -> ((Number) value).longValue() <= 2),
+                " is not a valid queue-version value");
+        put(
+                checks,
                 PolicyKeys.QUEUE_MASTER_LOCATOR,
-                checkWithSuffix(
-                        isOneOf("min-masters", "client-local", "random"), " invalid queue-master-locator value"));
-        checks.put(
+                isOneOf("min-masters", "client-local", "random"),
+                " invalid queue-master-locator value");
+        put(
+                checks,
                 PolicyKeys.QUEUE_LEADER_LOCATOR,
-                checkWithSuffix(
-                        isOneOf("client-local", "balanced", "random", "least-leaders"),
-                        " is not a valid queue leader locator value"));
-        checks.put(PolicyKeys.MAX_AGE, checkWithSuffix(isString(), " is not a valid max age"));
-        checks.put(
-                PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid segment size"));
-        checks.put(
-                PolicyKeys.STREAM_FILTER_SIZE_BYTES,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid filter size"));
-        checks.put(
-                PolicyKeys.CONSUMER_TIMEOUT, checkWithSuffix(isIntegerAtLeast(0), " is not a valid consumer timeout"));
-        checks.put(
-                PolicyKeys.INITIAL_CLUSTER_SIZE, checkWithSuffix(isIntegerAtLeast(1), " is not a valid cluster size"));
-        checks.put(
-                PolicyKeys.TARGET_GROUP_SIZE,
-                checkWithSuffix(isIntegerAtLeast(0), " is not a valid target group size"));
+                isOneOf("client-local", "balanced", "random", "least-leaders"),
+                " is not a valid queue leader locator value");
+        put(checks, PolicyKeys.MAX_AGE, isString(), " is not a valid max age");
+        put(checks, PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, isIntegerAtLeast(0), " is not a valid segment size");
+        put(checks, PolicyKeys.STREAM_FILTER_SIZE_BYTES, isIntegerAtLeast(0), " is not a valid filter size");
+        put(checks, PolicyKeys.CONSUMER_TIMEOUT, isIntegerAtLeast(0), " is not a valid consumer timeout");
+        put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, isIntegerAtLeast(1), " is not a valid cluster size");
+        put(checks, PolicyKeys.TARGET_GROUP_SIZE, isIntegerAtLeast(0), " is not a valid target group size");
         return checks;
+    }
+
+    private static void put(Map<String, Check> checks, String key, Predicate<Object> isValid, String suffix) {
+        checks.put(key, checkWithSuffix(isValid, suffix));
     }
 
     private static List<Map.Entry<String, Check>> mirroringChecks() {

@@ -103,22 +103,11 @@ final class QueueArguments {
                         .or(() -> allArguments.containsKey(DEAD_LETTER_EXCHANGE)
                                 ? Optional.empty()
                                 : Optional.of("routing_key_but_no_dlx_defined")));
-        rules.put(
-                "x-dead-letter-strategy",
-                (value, allArguments) -> checkString(value)
-                        .or(() -> List.of("at-most-once", "at-least-once").contains(value)
-                                ? Optional.empty()
-                                : Optional.of("invalid_dlx_strategy")));
+        rules.put("x-dead-letter-strategy", oneOfOrError("invalid_dlx_strategy", "at-most-once", "at-least-once"));
         List.of("x-max-length", "x-max-length-bytes", "x-max-in-memory-length", "x-max-in-memory-bytes")
                 .forEach(name -> rules.put(name, numberUpTo(Long.MAX_VALUE, "")));
         rules.put("x-max-priority", numberUpTo(MAX_PRIORITY, "max_value_exceeded"));
-        rules.put(
-                "x-overflow",
-                (value, allArguments) -> checkString(value)
-                        .or(() -> List.of("drop-head", "reject-publish", "reject-publish-dlx")
-                                        .contains(value)
-                                ? Optional.empty()
-                                : Optional.of("invalid_overflow")));
+        rules.put("x-overflow", oneOfOrError("invalid_overflow", "drop-head", "reject-publish", "reject-publish-dlx"));
         rules.put("x-queue-mode", oneOf("queue mode", "default", "lazy"));
         rules.put(
                 "x-queue-version",
@@ -161,6 +150,11 @@ final class QueueArguments {
                 .or(() -> List.of(allowedValues).contains(value)
                         ? Optional.empty()
                         : Optional.of("\"unsupported " + label + " '" + value + "'\""));
+    }
+
+    private static Rule oneOfOrError(String error, String... allowedValues) {
+        return (value, allArguments) -> checkString(value)
+                .or(() -> List.of(allowedValues).contains(value) ? Optional.empty() : Optional.of(error));
     }
 
     private static Optional<String> checkInteger(@Nullable Object value) {

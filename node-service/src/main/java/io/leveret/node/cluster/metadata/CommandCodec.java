@@ -58,6 +58,7 @@ public final class CommandCodec {
     private static final Map<Class<?>, Layout<?>> BY_CLASS = new HashMap<>();
 
     static {
+        registerDefinitionCommands();
         registerClusterCommands();
         registerTaskCommands();
         registerMemberCommands();
@@ -188,7 +189,7 @@ public final class CommandCodec {
         BY_CLASS.put(type, layout);
     }
 
-    private static void registerClusterCommands() {
+    private static void registerDefinitionCommands() {
         register(
                 1,
                 Define.class,
@@ -207,6 +208,9 @@ public final class CommandCodec {
                 Form.class,
                 (out, c) -> out.putList(c.changes(), ChangeCodec::write),
                 in -> new Form(in.getList(ChangeCodec::read)));
+    }
+
+    private static void registerClusterCommands() {
         register(4, NodeUp.class, CommandCodec::writeNodeUp, CommandCodec::readNodeUp);
         register(
                 15,

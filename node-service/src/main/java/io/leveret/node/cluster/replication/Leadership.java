@@ -104,11 +104,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         core.setReplicatedCheck(
                 () -> context.store.image().replication(replica.name().vhost()).isPaired());
         this.commitTracker = new LastCommitTracker(context.clock.nanoTime());
-        DeadLetterSink sink = context.deadLetterSinkFactory()
-                .create(
-                        replica.name(),
-                        new DeadLetterSource(replica.incarnation(), placement.epoch()),
-                        replica.executor());
+        DeadLetterSource source = new DeadLetterSource(replica.incarnation(), placement.epoch());
+        DeadLetterSink sink = context.deadLetterSinkFactory().create(replica.name(), source, replica.executor());
         this.recentMessages = new RecentMessages(core, replica.executor());
         this.queue = new QueueLeader(
                 new QueueLeader.Dependencies(
