@@ -38,15 +38,13 @@ final class ConsumerArguments {
         }
         return switch (name) {
             case PRIORITY ->
-                isInteger(value) ? "" : "\"expected integer, got " + FieldTableCodec.typeName(value) + "\"";
+                FieldTableCodec.isInteger(value)
+                        ? ""
+                        : "\"expected integer, got " + FieldTableCodec.typeName(value) + "\"";
             case CANCEL_ON_FAILOVER ->
                 value instanceof Boolean ? "" : "{unacceptable_type," + FieldTableCodec.typeName(value) + "}";
             case CREDIT -> "there is no credit for single consumers; limit their deliveries with basic.qos";
             default -> "";
         };
-    }
-
-    private static boolean isInteger(@Nullable Object value) {
-        return value instanceof Integer || value instanceof Long || value instanceof Short || value instanceof Byte;
     }
 }
