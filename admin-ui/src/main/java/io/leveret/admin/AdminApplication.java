@@ -19,26 +19,25 @@ public class AdminApplication {
     /** Exit status for invalid settings ({@code EX_CONFIG} in sysexits.h). */
     private static final int EXIT_CONFIG = 78;
 
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         AnyHostName.acceptInTls();
-        Map<String, String> environment;
+        Map<String, String> env;
         Map<String, Object> properties;
         try {
             // The node already logs ignored settings, so the admin does not.
-            environment = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
+            env = RabbitMqSettings.read(System.getenv(), RabbitMqSettings.hostName())
                     .environment();
-            properties = AdminProperties.of(environment);
+            properties = AdminProperties.of(env);
         } catch (InvalidSettingsException e) {
             System.err.println("the admin cannot start: " + e.getMessage());
             System.exit(EXIT_CONFIG);
             return;
         }
-        SpringApplication application = new SpringApplication(AdminApplication.class);
-        application.setDefaultProperties(properties);
+        SpringApplication app = new SpringApplication(AdminApplication.class);
+        app.setDefaultProperties(properties);
         if (properties.containsKey("server.ssl.bundle")) {
-            application.addInitializers(
-                    context -> context.addProtocolResolver(AdminProperties.privateKey(environment)));
+            app.addInitializers(context -> context.addProtocolResolver(AdminProperties.privateKey(env)));
         }
-        application.run(arguments);
+        app.run(args);
     }
 }

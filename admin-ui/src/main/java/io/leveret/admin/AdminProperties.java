@@ -27,78 +27,75 @@ final class AdminProperties {
     private AdminProperties() {}
 
     /** Copies the variables under their own names too, because {@code application.yaml} refers to them. */
-    static Map<String, Object> of(Map<String, String> environment) {
-        Map<String, Object> properties = new HashMap<>();
-        environment.forEach((name, value) -> {
+    static Map<String, Object> of(Map<String, String> env) {
+        Map<String, Object> props = new HashMap<>();
+        env.forEach((name, value) -> {
             if (name.startsWith("LEVERET_")) {
-                properties.put(name, value);
+                props.put(name, value);
             }
         });
-        String members = environment.getOrDefault("LEVERET_INITIAL_MEMBERS", "");
-        if (!members.isBlank() && !environment.containsKey(NODES)) {
+        String members = env.getOrDefault("LEVERET_INITIAL_MEMBERS", "");
+        if (!members.isBlank() && !env.containsKey(NODES)) {
             useMembers(
                     MemberAddress.parseAll(members),
-                    environment.getOrDefault("LEVERET_NODE_NAME", "").strip(),
-                    properties);
+                    env.getOrDefault("LEVERET_NODE_NAME", "").strip(),
+                    props);
         }
-        String clusterInterface = environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
-        if (!clusterInterface.isBlank()) {
-            properties.putIfAbsent(
+        String clusterHost = env.getOrDefault("LEVERET_CLUSTER_INTERFACE", "");
+        if (!clusterHost.isBlank()) {
+            props.putIfAbsent(
                     NODES,
-                    (clusterInterface.matches("[^\\[]*:.*") ? "[" + clusterInterface + "]" : clusterInterface) + ":"
+                    (clusterHost.matches("[^\\[]*:.*") ? "[" + clusterHost + "]" : clusterHost) + ":"
                             + MemberAddress.CONTROL_PORT);
         }
-        String address = environment.getOrDefault("LEVERET_ADMIN_BIND", "");
+        String address = env.getOrDefault("LEVERET_ADMIN_BIND", "");
         if (!address.isBlank()) {
-            properties.put("server.address", address);
+            props.put("server.address", address);
         }
-        String prefix = environment.getOrDefault(PATH_PREFIX, "").strip().replaceAll("^/|/$", "");
+        String prefix = env.getOrDefault(PATH_PREFIX, "").strip().replaceAll("^/|/$", "");
         if (!prefix.isEmpty()) {
             if (!PathPrefix.VALID_PREFIX.matcher("/" + prefix).matches()) {
                 throw new InvalidSettingsException(List.of(PATH_PREFIX + " (management.path_prefix): '" + prefix
                         + "' is not a path such as /mq, with up to 8 parts of letters, digits and ._~-"));
             }
-            properties.put("server.servlet.context-path", "/" + prefix);
+            props.put("server.servlet.context-path", "/" + prefix);
         }
-        checkPort(environment.getOrDefault(PORT, ""));
-        checkProxies(environment.getOrDefault(PROXIES, ""));
+        checkPort(env.getOrDefault(PORT, ""));
+        checkProxies(env.getOrDefault(PROXIES, ""));
         // Validate early, so that an invalid value stops the admin with a clear message before Spring starts.
-        LoginConfiguration.read(variables(environment));
-        String certificate = environment.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
+        LoginConfiguration.read(variables(env));
+        String certificate = env.getOrDefault("LEVERET_ADMIN_TLS_CERTIFICATE", "");
         if (!certificate.isBlank()) {
-            properties.put("server.ssl.bundle", "admin");
-            properties.put(BUNDLE_PREFIX + "reload-on-update", true);
-            properties.put(BUNDLE_PREFIX + "keystore.certificate", certificate);
-            properties.put(
-                    BUNDLE_PREFIX + "keystore.private-key",
-                    privateKey(environment).location());
-            String versions = environment.getOrDefault(TLS_VERSIONS, "").strip();
+            props.put("server.ssl.bundle", "admin");
+            props.put(BUNDLE_PREFIX + "reload-on-update", true);
+            props.put(BUNDLE_PREFIX + "keystore.certificate", certificate);
+            props.put(BUNDLE_PREFIX + "keystore.private-key", privateKey(env).location());
+            String versions = env.getOrDefault(TLS_VERSIONS, "").strip();
             if (!versions.isEmpty()) {
-                properties.put(BUNDLE_PREFIX + "options.enabled-protocols", parseTlsVersions(versions));
+                props.put(BUNDLE_PREFIX + "options.enabled-protocols", parseTlsVersions(versions));
             }
-            configureClientAuth(environment, properties);
+            configureClientAuth(env, props);
         }
-        return properties;
+        return props;
     }
 
     /** An admin that shares a node's settings tries that node first, and serves health checks only for it. */
-    private static void useMembers(List<MemberAddress> members, String localNode, Map<String, Object> properties) {
+    private static void useMembers(List<MemberAddress> members, String localNode, Map<String, Object> props) {
         Predicate<MemberAddress> isLocal = address -> address.name().value().equals(localNode);
-        properties.put(
+        props.put(
                 NODES,
                 members.stream()
                         .sorted(Comparator.comparing(address -> !isLocal.test(address)))
                         .map(MemberAddress::control)
                         .collect(Collectors.joining(",")));
         if (members.stream().anyMatch(isLocal)) {
-            properties.put("leveret.own-node", localNode);
+            props.put("leveret.own-node", localNode);
         }
     }
 
     /** Returns the HTTPS private key, which is also registered as a Spring protocol resolver. */
-    static PemKey privateKey(Map<String, String> environment) {
-        return new PemKey(
-                environment.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), environment.get("LEVERET_ADMIN_TLS_PASSWORD"));
+    static PemKey privateKey(Map<String, String> env) {
+        return new PemKey(env.getOrDefault("LEVERET_ADMIN_TLS_KEY", ""), env.get("LEVERET_ADMIN_TLS_PASSWORD"));
     }
 
     /** Validates the port. 0 is allowed, and makes Spring pick a free port. */
@@ -129,26 +126,24 @@ final class AdminProperties {
     }
 
     /** As in RabbitMQ, client certificates can be required only if peer verification is enabled. */
-    private static void configureClientAuth(Map<String, String> environment, Map<String, Object> properties) {
-        if (!flag(environment, TLS_VERIFY_PEER)) {
+    private static void configureClientAuth(Map<String, String> env, Map<String, Object> props) {
+        if (!flag(env, TLS_VERIFY_PEER)) {
             return;
         }
-        String authorities = environment.getOrDefault("LEVERET_ADMIN_TLS_CA", "");
+        String authorities = env.getOrDefault("LEVERET_ADMIN_TLS_CA", "");
         if (authorities.isBlank()) {
             throw new InvalidSettingsException(
                     List.of(TLS_VERIFY_PEER + "=true needs LEVERET_ADMIN_TLS_CA (management.ssl.cacertfile)"));
         }
-        properties.put(BUNDLE_PREFIX + "truststore.certificate", authorities);
-        properties.put(
-                "server.ssl.client-auth",
-                flag(environment, "LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT") ? "need" : "want");
+        props.put(BUNDLE_PREFIX + "truststore.certificate", authorities);
+        props.put("server.ssl.client-auth", flag(env, "LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT") ? "need" : "want");
     }
 
-    private static boolean flag(Map<String, String> environment, String name) {
-        return LoginConfiguration.flag(variables(environment), name);
+    private static boolean flag(Map<String, String> env, String name) {
+        return LoginConfiguration.flag(variables(env), name);
     }
 
-    private static UnaryOperator<String> variables(Map<String, String> environment) {
-        return name -> environment.getOrDefault(name, "").strip();
+    private static UnaryOperator<String> variables(Map<String, String> env) {
+        return name -> env.getOrDefault(name, "").strip();
     }
 }

@@ -22,14 +22,13 @@ class LoginConfiguration {
     private static final String OAUTH_ENABLED = "LEVERET_ADMIN_OAUTH_ENABLED";
     private static final String CLIENT_ID = "LEVERET_ADMIN_OAUTH_CLIENT_ID";
     private static final String PROVIDER_URL = "LEVERET_ADMIN_OAUTH_PROVIDER_URL";
-    private static final String OAUTH_DISABLE_BASIC_AUTH = "LEVERET_ADMIN_OAUTH_DISABLE_BASIC_AUTH";
+    private static final String SSO_ONLY = "LEVERET_ADMIN_OAUTH_DISABLE_BASIC_AUTH";
 
     @Bean
     LoginSettings loginSettings(Environment environment) {
-        UnaryOperator<String> variables =
-                name -> environment.getProperty(name, "").strip();
-        LoginSettings settings = read(variables);
-        if (settings.sso() == null && flag(variables, OAUTH_ENABLED)) {
+        UnaryOperator<String> env = name -> environment.getProperty(name, "").strip();
+        LoginSettings settings = read(env);
+        if (settings.sso() == null && flag(env, OAUTH_ENABLED)) {
             LoggerFactory.getLogger(LoginConfiguration.class)
                     .warn("Single sign-on is off: it needs management.oauth_client_id, and"
                             + " management.oauth_provider_url or auth_oauth2.issuer");
@@ -47,49 +46,47 @@ class LoginConfiguration {
     /**
      * Parses the login settings.
      *
-     * @param variables looks up a variable, and returns an empty string if it is not set
+     * @param env looks up a variable, and returns an empty string if it is not set
      * @throws InvalidSettingsException if a value is malformed
      */
-    static LoginSettings read(UnaryOperator<String> variables) {
-        boolean hasBasicAuth = !flag(variables, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
+    static LoginSettings read(UnaryOperator<String> env) {
+        boolean hasBasicAuth = !flag(env, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
         // As in RabbitMQ, single sign-on replaces the password form unless both are explicitly enabled.
-        boolean replacesForm =
-                variables.apply(OAUTH_DISABLE_BASIC_AUTH).isEmpty() || flag(variables, OAUTH_DISABLE_BASIC_AUTH);
-        SsoSettings sso = flag(variables, OAUTH_ENABLED) ? readSsoSettings(variables) : null;
+        boolean replacesForm = env.apply(SSO_ONLY).isEmpty() || flag(env, SSO_ONLY);
+        SsoSettings sso = flag(env, OAUTH_ENABLED) ? readSso(env) : null;
         return new LoginSettings(hasBasicAuth, hasBasicAuth && (sso == null || !replacesForm), sso);
     }
 
     /** Returns null if a required setting is missing, which disables single sign-on as in RabbitMQ. */
-    private static @Nullable SsoSettings readSsoSettings(UnaryOperator<String> variables) {
-        String provider =
-                readUrl(variables, variables.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);
-        if (provider.isEmpty() || variables.apply(CLIENT_ID).isEmpty()) {
+    private static @Nullable SsoSettings readSso(UnaryOperator<String> env) {
+        String provider = readUrl(env, env.apply(PROVIDER_URL).isEmpty() ? "LEVERET_OAUTH2_ISSUER" : PROVIDER_URL);
+        if (provider.isEmpty() || env.apply(CLIENT_ID).isEmpty()) {
             return null;
         }
-        String scopes = variables.apply("LEVERET_ADMIN_OAUTH_SCOPES");
+        String scopes = env.apply("LEVERET_ADMIN_OAUTH_SCOPES");
         if (!scopes.matches("[ -~&&[^\"\\\\]]*")) {
             throw invalid("LEVERET_ADMIN_OAUTH_SCOPES", "scopes", scopes, "words in ASCII, without quotes");
         }
         return new SsoSettings(
-                variables.apply(CLIENT_ID),
-                variables.apply("LEVERET_ADMIN_OAUTH_CLIENT_SECRET"),
+                env.apply(CLIENT_ID),
+                env.apply("LEVERET_ADMIN_OAUTH_CLIENT_SECRET"),
                 List.of((scopes.isEmpty() ? "openid profile" : scopes).split(" +", -1)),
                 provider,
-                readUrl(variables, "LEVERET_ADMIN_OAUTH_METADATA_URL"),
-                variables.apply("LEVERET_OAUTH2_RESOURCE_SERVER_ID"),
-                variables.apply("LEVERET_OAUTH2_CA"));
+                readUrl(env, "LEVERET_ADMIN_OAUTH_METADATA_URL"),
+                env.apply("LEVERET_OAUTH2_RESOURCE_SERVER_ID"),
+                env.apply("LEVERET_OAUTH2_CA"));
     }
 
-    private static String readUrl(UnaryOperator<String> variables, String name) {
-        String url = variables.apply(name);
+    private static String readUrl(UnaryOperator<String> env, String name) {
+        String url = env.apply(name);
         if (!url.isEmpty() && !SsoSettings.isUrl(url)) {
             throw invalid(name, "URL", url, "https://host/path");
         }
         return url;
     }
 
-    static boolean flag(UnaryOperator<String> variables, String name) {
-        String value = variables.apply(name);
+    static boolean flag(UnaryOperator<String> env, String name) {
+        String value = env.apply(name);
         if (!value.matches("|true|false")) {
             throw invalid(name, "value", value, "true or false");
         }

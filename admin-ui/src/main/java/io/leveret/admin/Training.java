@@ -36,8 +36,8 @@ public final class Training {
 
     private Training() {}
 
-    /** @param arguments an empty directory, which the caller deletes */
-    public static void main(String[] arguments) throws IOException {
+    /** @param args an empty directory, which the caller deletes */
+    public static void main(String[] args) throws IOException {
         int port = freePort();
         try (ConfigurableApplicationContext admin = SpringApplication.run(
                 AdminApplication.class,
@@ -48,14 +48,14 @@ public final class Training {
                 "--leveret.secret=training",
                 "--leveret.secret-file=",
                 "--spring.datasource.url=jdbc:h2:file:"
-                        + Path.of(arguments[0], "history").toAbsolutePath())) {
+                        + Path.of(args[0], "history").toAbsolutePath())) {
             for (String path : PATHS) {
                 get(URI.create("http://" + LOOPBACK + ":" + port + path));
             }
             admin.getBean(History.class).newest(1);
-            StatisticsSampler statistics = admin.getBean(StatisticsSampler.class);
-            statistics.persist(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
-            statistics.samplesForLast(Duration.ofDays(1));
+            StatisticsSampler sampler = admin.getBean(StatisticsSampler.class);
+            sampler.persist(new Sample(Instant.EPOCH, 0, 0, 0, 0, 0));
+            sampler.samplesForLast(Duration.ofDays(1));
         }
     }
 
@@ -65,11 +65,11 @@ public final class Training {
         }
     }
 
-    private static void get(URI address) throws IOException {
-        HttpURLConnection request = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
-        request.setReadTimeout(TIMEOUT_MILLIS);
-        boolean isError = request.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
-        try (InputStream body = isError ? request.getErrorStream() : request.getInputStream()) {
+    private static void get(URI uri) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        boolean isError = connection.getResponseCode() >= HttpURLConnection.HTTP_BAD_REQUEST;
+        try (InputStream body = isError ? connection.getErrorStream() : connection.getInputStream()) {
             if (body != null) {
                 body.readAllBytes();
             }

@@ -23,16 +23,16 @@ final class BundledPrograms {
 
     private static @Nullable BundledPrograms instance;
 
-    private final Path directory;
+    private final Path dir;
 
-    private BundledPrograms(Path directory) {
-        this.directory = directory;
+    private BundledPrograms(Path dir) {
+        this.dir = dir;
     }
 
     static synchronized BundledPrograms get() throws IOException {
         if (instance == null) {
             BundledPrograms programs = new BundledPrograms(Files.createTempDirectory("leveret-junit"));
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteTree(programs.directory)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteTree(programs.dir)));
             programs.unpack();
             instance = programs;
         }
@@ -40,10 +40,10 @@ final class BundledPrograms {
     }
 
     private void unpack() throws IOException {
-        copy("leveretctl.jar", directory);
-        copy("picocli.jar", directory);
-        copy("NodeMain.class", directory.resolve("main/io/leveret/junit"));
-        Path nodeJar = copy("node-service.jar", directory.resolve("packed"));
+        copy("leveretctl.jar", dir);
+        copy("picocli.jar", dir);
+        copy("NodeMain.class", dir.resolve("main/io/leveret/junit"));
+        Path nodeJar = copy("node-service.jar", dir.resolve("packed"));
         run(
                 List.of(
                         "-Djarmode=tools",
@@ -52,7 +52,7 @@ final class BundledPrograms {
                         "extract",
                         "--force",
                         "--destination",
-                        directory.toString()),
+                        dir.toString()),
                 Map.of(),
                 "unpacking the node");
         Files.delete(nodeJar);
@@ -70,7 +70,7 @@ final class BundledPrograms {
 
     /** Creates a temporary directory that is deleted when the JVM exits. */
     Path newDirectory() throws IOException {
-        return Files.createTempDirectory(directory, "cluster");
+        return Files.createTempDirectory(dir, "cluster");
     }
 
     Process startNode(Map<String, String> settings, Path log) throws IOException {
@@ -81,27 +81,26 @@ final class BundledPrograms {
     }
 
     /** Runs the CLI and returns its output. The CLI loads its other libraries from the node's class path. */
-    String runCtl(List<String> arguments, Map<String, String> settings) throws IOException {
+    String runCtl(List<String> args, Map<String, String> settings) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "-cp",
                 classPath("leveretctl.jar", "picocli.jar", "node-service.jar"),
                 "io.leveret.ctl.LeveretCtl",
                 "-q"));
-        command.addAll(arguments);
-        return run(command, settings, "rabbitmqctl " + String.join(" ", arguments));
+        command.addAll(args);
+        return run(command, settings, "rabbitmqctl " + String.join(" ", args));
     }
 
     private String classPath(String... entries) {
         return Stream.of(entries)
-                .map(each -> directory.resolve(each).toString())
+                .map(entry -> dir.resolve(entry).toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private String run(List<String> arguments, Map<String, String> settings, String description) throws IOException {
-        Path stderrFile = Files.createTempFile(directory, "errors", "");
-        Process process = javaCommand(arguments, settings)
-                .redirectError(stderrFile.toFile())
-                .start();
+    private String run(List<String> args, Map<String, String> settings, String description) throws IOException {
+        Path stderrFile = Files.createTempFile(dir, "errors", "");
+        Process process =
+                javaCommand(args, settings).redirectError(stderrFile.toFile()).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         int status = process.onExit().join().exitValue();
@@ -113,12 +112,10 @@ final class BundledPrograms {
     }
 
     /** Builds a java command. Arguments are passed in a file, so that non-ASCII characters survive any locale. */
-    private ProcessBuilder javaCommand(List<String> arguments, Map<String, String> settings) throws IOException {
+    private ProcessBuilder javaCommand(List<String> args, Map<String, String> settings) throws IOException {
         Path file = Files.writeString(
-                Files.createTempFile(directory, "arguments", ""),
-                arguments.stream()
-                        .map(BundledPrograms::quote)
-                        .collect(Collectors.joining("\n", JVM_OPTIONS + "\n", "\n")));
+                Files.createTempFile(dir, "arguments", ""),
+                args.stream().map(BundledPrograms::quote).collect(Collectors.joining("\n", JVM_OPTIONS + "\n", "\n")));
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "@" + file);
         // Keep the developer's own broker settings and the test's Java agents out of the child processes.
@@ -130,9 +127,9 @@ final class BundledPrograms {
         return builder;
     }
 
-    private static String quote(String argument) {
+    private static String quote(String arg) {
         return '"'
-                + argument.replace("\\", "\\\\")
+                + arg.replace("\\", "\\\\")
                         .replace("\"", "\\\"")
                         .replace("\n", "\\n")
                         .replace("\r", "\\r")
@@ -140,12 +137,12 @@ final class BundledPrograms {
     }
 
     /** Deletes a directory recursively. A failure is only logged, since leftover files should not fail a test. */
-    static void deleteTree(Path directory) {
-        try (Stream<Path> paths = Files.walk(directory)) {
+    static void deleteTree(Path dir) {
+        try (Stream<Path> paths = Files.walk(dir)) {
             paths.sorted(Comparator.reverseOrder())
                     .forEach(path -> path.toFile().delete());
         } catch (IOException | UncheckedIOException e) {
-            System.err.println("leveret-junit: cannot delete " + directory + ": " + e);
+            System.err.println("leveret-junit: cannot delete " + dir + ": " + e);
         }
     }
 }

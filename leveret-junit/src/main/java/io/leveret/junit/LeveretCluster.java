@@ -33,7 +33,7 @@ public final class LeveretCluster
     private final int size;
     private final Map<String, String> settings = new HashMap<>();
     private final List<List<String>> policies = new ArrayList<>();
-    private @Nullable RunningCluster runningCluster;
+    private @Nullable RunningCluster running;
 
     /** Id of the test class or method whose end stops the cluster. Nested classes trigger callbacks too. */
     private @Nullable String ownerId;
@@ -143,9 +143,9 @@ public final class LeveretCluster
     private synchronized void tearDown(ExtensionContext context) {
         if (context.getUniqueId().equals(ownerId)) {
             ownerId = null;
-            if (runningCluster != null) {
-                runningCluster.destroy();
-                runningCluster = null;
+            if (running != null) {
+                running.destroy();
+                running = null;
             }
         }
     }
@@ -153,10 +153,10 @@ public final class LeveretCluster
     /** Runs an action, starting the cluster if needed: Spring may need the addresses before JUnit's first callback. */
     private synchronized <T> T run(ClusterAction<T> action) {
         try {
-            if (runningCluster == null) {
-                runningCluster = start();
+            if (running == null) {
+                running = start();
             }
-            return action.apply(runningCluster);
+            return action.apply(running);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -167,8 +167,8 @@ public final class LeveretCluster
         boolean isStarted = false;
         try {
             cluster.startAll();
-            for (List<String> each : policies) {
-                cluster.runCtl(each);
+            for (List<String> command : policies) {
+                cluster.runCtl(command);
             }
             isStarted = true;
             return cluster;
@@ -180,7 +180,7 @@ public final class LeveretCluster
     }
 
     private void requireNotStarted() {
-        if (runningCluster != null) {
+        if (running != null) {
             throw new IllegalStateException("the cluster is already running. Configure it where its field is declared");
         }
     }

@@ -25,22 +25,22 @@ final class Node {
     /** The node's entry in {@code LEVERET_INITIAL_MEMBERS}. */
     final String memberEntry;
 
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final Path logFile;
     private @Nullable Process process;
 
-    Node(int number, Path directory) {
+    Node(int number, Path dir) {
         name = "rabbit" + number + "@localhost";
         memberEntry = name + "=" + HOST + ":" + FreePorts.next() + ":" + FreePorts.next() + ":" + FreePorts.next() + ":"
                 + controlPort;
-        dataDirectory = directory.resolve(name);
-        logFile = directory.resolve(name + ".log");
+        dataDir = dir.resolve(name);
+        logFile = dir.resolve(name + ".log");
     }
 
     void start(BundledPrograms programs, Map<String, String> commonSettings) throws IOException {
         Map<String, String> settings = new HashMap<>(commonSettings);
         settings.put("LEVERET_NODE_NAME", name);
-        settings.put("LEVERET_DATA", dataDirectory.toString());
+        settings.put("LEVERET_DATA", dataDir.toString());
         settings.put("LEVERET_AMQP_PORT", Integer.toString(amqpPort));
         process = programs.startNode(settings, logFile);
     }

@@ -7,13 +7,13 @@ import java.io.OutputStream;
 final class NodeMain {
     private NodeMain() {}
 
-    public static void main(String[] arguments) throws ReflectiveOperationException {
+    public static void main(String[] args) throws ReflectiveOperationException {
         Thread watcher = new Thread(NodeMain::haltWhenInputCloses, "parent-watch");
         watcher.setDaemon(true);
         watcher.start();
         Class.forName("io.leveret.node.NodeApplication")
                 .getMethod("main", String[].class)
-                .invoke(null, (Object) arguments);
+                .invoke(null, (Object) args);
     }
 
     private static void haltWhenInputCloses() {

@@ -20,13 +20,13 @@ final class RunningCluster {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BundledPrograms programs = BundledPrograms.get();
-    private final Path directory = programs.newDirectory();
+    private final Path dir = programs.newDirectory();
     private final Map<String, String> settings = new HashMap<>();
     private final List<Node> nodes;
 
     RunningCluster(int size, Map<String, String> extraSettings) throws IOException {
         nodes = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> new Node(number, directory))
+                .mapToObj(number -> new Node(number, dir))
                 .toList();
         settings.put("LEVERET_BIND", Node.HOST);
         settings.put("LEVERET_METRICS_PORT", "none");
@@ -88,20 +88,20 @@ final class RunningCluster {
                 "no running node leads '" + queue + "'. It needs a mirror and a majority of the nodes");
     }
 
-    String runCtl(List<String> arguments) throws IOException {
+    String runCtl(List<String> args) throws IOException {
         Node target = nodes.stream()
                 .filter(Node::isRunning)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no node is running. Call restartKilledNodes() first"));
-        Map<String, String> environment = new HashMap<>(settings);
-        environment.put("LEVERET_NODE", target.name);
-        environment.put("LEVERET_CTL_NAME", "rabbitmqctl");
-        return programs.runCtl(arguments, environment);
+        Map<String, String> env = new HashMap<>(settings);
+        env.put("LEVERET_NODE", target.name);
+        env.put("LEVERET_CTL_NAME", "rabbitmqctl");
+        return programs.runCtl(args, env);
     }
 
     void destroy() {
         nodes.forEach(Node::kill);
-        BundledPrograms.deleteTree(directory);
+        BundledPrograms.deleteTree(dir);
     }
 
     private static long deadline() {

@@ -32,7 +32,7 @@ public final class CommandCompleter {
     private static final String TIMEOUT_SECONDS = "2";
     private static final Pattern PLACEHOLDER = Pattern.compile("<([^>]+)>");
 
-    private final Function<CommandLineParser.ParsedCommandLine, Invocation> invocationFactory;
+    private final Function<CommandLineParser.ParsedArgs, Invocation> callFactory;
     private final String prefix;
     private final List<String> words = new ArrayList<>();
     private final Map<String, String> options = new HashMap<>();
@@ -41,9 +41,8 @@ public final class CommandCompleter {
     private @Nullable String pendingOption;
 
     /** @param typedWords the words up to the cursor; the last one is to be completed, and may be empty */
-    CommandCompleter(
-            List<String> typedWords, Function<CommandLineParser.ParsedCommandLine, Invocation> invocationFactory) {
-        this.invocationFactory = invocationFactory;
+    CommandCompleter(List<String> typedWords, Function<CommandLineParser.ParsedArgs, Invocation> callFactory) {
+        this.callFactory = callFactory;
         this.prefix = typedWords.isEmpty() ? "" : typedWords.get(typedWords.size() - 1);
         typedWords.subList(0, Math.max(0, typedWords.size() - 1)).forEach(this::consumeWord);
     }
@@ -55,7 +54,7 @@ public final class CommandCompleter {
         } else if (word.startsWith("-")) {
             String[] parts = word.split("=", 2);
             pendingOption = knownOptions()
-                    .filter(option -> option.hasValue() && option.spellings().contains(parts[0]))
+                    .filter(option -> option.hasValue() && option.names().contains(parts[0]))
                     .map(Option::name)
                     .findFirst()
                     .orElse(null);
@@ -80,8 +79,8 @@ public final class CommandCompleter {
                 ? knownOptions().map(option -> "--" + option.name()).toList()
                 : values(pendingOption == null ? nextArgument() : pendingOption);
         return values.stream()
-                .filter(each -> !each.isEmpty() && each.startsWith(prefix))
-                .filter(each -> each.chars().noneMatch(Character::isISOControl))
+                .filter(value -> !value.isEmpty() && value.startsWith(prefix))
+                .filter(value -> value.chars().noneMatch(Character::isISOControl))
                 .sorted()
                 .toList();
     }
@@ -97,7 +96,7 @@ public final class CommandCompleter {
         List<String> placeholders = PLACEHOLDER
                 .matcher(verb.arguments().synopsis())
                 .results()
-                .map(each -> each.group(1))
+                .map(match -> match.group(1))
                 .toList();
         return placeholders.isEmpty() ? "" : placeholders.get(Math.min(words.size(), placeholders.size()) - 1);
     }
@@ -128,8 +127,8 @@ public final class CommandCompleter {
     private List<String> fetchField(String field, String... path) {
         options.put("timeout", TIMEOUT_SECONDS);
         try {
-            ControlClient client = invocationFactory
-                    .apply(new CommandLineParser.ParsedCommandLine(List.of(), options))
+            ControlClient client = callFactory
+                    .apply(new CommandLineParser.ParsedArgs(List.of(), options))
                     .client();
             return client.get(PercentEncoding.path(path) + "?disable_stats=true").values().stream()
                     .map(element -> element.path(field).asString(""))

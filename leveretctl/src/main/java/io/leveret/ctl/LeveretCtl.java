@@ -32,27 +32,27 @@ import java.util.Map;
 public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
-    private final Map<String, String> environment;
-    private final Map<String, String> rawEnvironment;
+    private final Map<String, String> env;
+    private final Map<String, String> rawEnv;
     private final PrintStream out;
     private final PrintStream err;
     private final String program;
     private final NamesToEscape namesToEscape = new NamesToEscape();
 
-    LeveretCtl(Map<String, String> environment, PrintStream out, PrintStream err) {
-        this.environment = RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName());
-        this.rawEnvironment = environment;
+    LeveretCtl(Map<String, String> env, PrintStream out, PrintStream err) {
+        this.env = RabbitMqSettings.readUsable(env, RabbitMqSettings.hostName());
+        this.rawEnv = env;
         this.out = out;
         this.err = err;
-        this.program = environment.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
+        this.program = env.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
     }
 
     /** Runs one command, and exits with its status. */
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         SecurityProviders.preferHmac();
         PrintStream out = utf8Stream(FileDescriptor.out);
         PrintStream err = utf8Stream(FileDescriptor.err);
-        int status = new LeveretCtl(System.getenv(), out, err).run(arguments);
+        int status = new LeveretCtl(System.getenv(), out, err).run(args);
         out.flush();
         err.flush();
         System.exit(status);
@@ -63,50 +63,49 @@ public final class LeveretCtl {
     }
 
     /** Runs one command, and returns the exit status. */
-    int run(String[] arguments) {
-        if (arguments.length > 0 && arguments[0].equals(CommandCompleter.OPTION)) {
+    int run(String[] args) {
+        if (args.length > 0 && args[0].equals(CommandCompleter.OPTION)) {
             new CommandCompleter(
-                            List.of(arguments).subList(1, arguments.length),
-                            parsed -> createInvocation("autocomplete", parsed))
+                            List.of(args).subList(1, args.length), parsed -> createInvocation("autocomplete", parsed))
                     .candidates()
                     .forEach(out::println);
             return 0;
         }
-        if (Arrays.stream(arguments).anyMatch(each -> each.contains("\uFFFD")) && !isUtf8Locale()) {
+        if (Arrays.stream(args).anyMatch(arg -> arg.contains("\uFFFD")) && !isUtf8Locale()) {
             err.println(
                     "Error: an argument has letters that the locale cannot represent. Set LC_ALL to a UTF-8 locale from 'locale -a'.");
             return CtlException.USAGE;
         }
-        if (arguments.length == 1 && arguments[0].matches("--(help|version)")) {
-            return run(new String[] {arguments[0].substring("--".length())});
+        if (args.length == 1 && args[0].matches("--(help|version)")) {
+            return run(new String[] {args[0].substring("--".length())});
         }
-        Arrays.stream(arguments).forEach(namesToEscape::add);
-        String name = CommandLineParser.findVerbName(arguments);
+        Arrays.stream(args).forEach(namesToEscape::add);
+        String name = CommandLineParser.findVerbName(args);
         Verb verb = Verbs.find(name);
         if (verb == null) {
             return reportUnknownCommand(name);
         }
         try {
-            CommandLineParser.ParsedCommandLine parsed = CommandLineParser.parse(verb, arguments);
+            CommandLineParser.ParsedArgs parsed = CommandLineParser.parse(verb, args);
             if (parsed.options().containsKey("help")) {
                 out.print(Help.of(verb, program));
                 return 0;
             }
             parsed.options().values().forEach(namesToEscape::add);
-            Invocation invocation = createInvocation(name, parsed);
-            warnAboutIgnoredOptions(verb, invocation);
-            if (invocation.has("dry-run")
+            Invocation call = createInvocation(name, parsed);
+            warnIgnoredOptions(verb, call);
+            if (call.has("dry-run")
                     && verb.options().stream().noneMatch(option -> option.name().equals("dry-run"))) {
-                invocation.printInfo("Dry run: '" + name + "' was not run.");
+                call.printInfo("Dry run: '" + name + "' was not run.");
             } else {
-                verb.run(invocation);
+                verb.run(call);
             }
             return 0;
         } catch (UsageException e) {
             printError(String.valueOf(e.getMessage()).replace("%s", program));
             // Do not echo an eval expression, which may contain a password.
             if (!name.equals("eval")) {
-                printError("Arguments given:\n\t" + String.join(" ", arguments));
+                printError("Arguments given:\n\t" + String.join(" ", args));
             }
             err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
@@ -129,15 +128,15 @@ public final class LeveretCtl {
     }
 
     /** Quiet commands do not warn, because scripts often parse standard error together with their output. */
-    private void warnAboutIgnoredOptions(Verb verb, Invocation invocation) {
+    private void warnIgnoredOptions(Verb verb, Invocation call) {
         for (Option option : CommandLineParser.acceptedOptions(verb)) {
-            if (!option.hasEffect() && invocation.has(option.name()) && invocation.isVerbose()) {
+            if (!option.hasEffect() && call.has(option.name()) && call.isVerbose()) {
                 err.println("Warning: --" + option.name() + " has no effect on '" + verb.name() + "'.");
             }
         }
     }
 
-    private Invocation createInvocation(String verb, CommandLineParser.ParsedCommandLine parsed) {
+    private Invocation createInvocation(String verb, CommandLineParser.ParsedArgs parsed) {
         String formatter = parsed.options().getOrDefault("formatter", "table");
         if (!Listing.FORMATTERS.contains(formatter)) {
             throw new UsageException("Error (argument validation): Invalid options for this command:\n--formatter : "
@@ -146,10 +145,9 @@ public final class LeveretCtl {
         // Imports have no default timeout, because their duration depends on the file size.
         int defaultTimeout = verb.equals("import_definitions") ? -1 : DEFAULT_TIMEOUT_SECONDS;
         String seconds = parsed.options().getOrDefault("timeout", Integer.toString(defaultTimeout));
-        String defaultNode =
-                environment.getOrDefault("LEVERET_NODE", environment.getOrDefault("LEVERET_NODE_NAME", "rabbit1"));
+        String defaultNode = env.getOrDefault("LEVERET_NODE", env.getOrDefault("LEVERET_NODE_NAME", "rabbit1"));
         String node = parsed.options().getOrDefault("node", defaultNode);
-        NodeAddress address = NodeAddress.of(node, environment);
+        NodeAddress address = NodeAddress.of(node, env);
         int timeout = Integer.parseInt(seconds);
         if (timeout == 0) {
             throw new CtlException(
@@ -159,16 +157,15 @@ public final class LeveretCtl {
         // A negative timeout means no limit.
         ControlClient client = new ControlClient(
                 address,
-                new ClusterSecret(environment, parsed.options())::read,
+                new ClusterSecret(env, parsed.options())::read,
                 isTlsRequired(),
                 (int) Math.min(Math.max(timeout, 0) * 1000L, Integer.MAX_VALUE),
                 namesToEscape);
-        return new Invocation(
-                program, parsed.positionals(), parsed.options(), client, out, err, environment, rawEnvironment);
+        return new Invocation(program, parsed.positionals(), parsed.options(), client, out, err, env, rawEnv);
     }
 
     private boolean isTlsRequired() {
-        String value = environment.getOrDefault(PlainNodeException.SETTING, "").strip();
+        String value = env.getOrDefault(PlainNodeException.SETTING, "").strip();
         if (!value.matches("|true|false")) {
             throw new CtlException(
                     CtlException.USAGE, "Error: " + PlainNodeException.SETTING + " must be true or false.");

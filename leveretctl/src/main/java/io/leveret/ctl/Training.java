@@ -39,7 +39,7 @@ public final class Training {
 
     private Training() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] args) throws IOException {
         SecurityProviders.preferHmac();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext("/", exchange -> {
@@ -58,7 +58,7 @@ public final class Training {
             LeveretCtl program = new LeveretCtl(settings, nullStream, nullStream);
             // Load the mapper, which is needed by commands that use records.
             ControlClient.JSON.treeToValue(ControlClient.JSON.readTree(STUB_RESPONSE), List.class);
-            COMMANDS.forEach(each -> program.run(each.split(" ")));
+            COMMANDS.forEach(command -> program.run(command.split(" ")));
         } finally {
             node.stop(0);
         }

@@ -40,13 +40,13 @@ public final class NodeApplication {
     /** System property that the image sets when it runs the node and the admin in one container. */
     private static final String HAS_ADMIN_PROPERTY = "leveret.has.admin";
 
-    private static final int ADMIN_START_TIMEOUT_SECONDS = 180;
+    private static final int ADMIN_TIMEOUT_SECONDS = 180;
 
     private NodeApplication() {}
 
     /** Starts the node, and returns once it accepts clients. The HTTP server threads keep the process alive. */
     @SuppressWarnings("IllegalCatch") // top-level handler that reports any startup failure in one line
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         shortenDnsCaching();
         AnyHostName.acceptInTls();
         RabbitMqSettings settings;
@@ -86,10 +86,10 @@ public final class NodeApplication {
     }
 
     /** Waits for the admin, so that as in RabbitMQ the HTTP API is available once startup is logged as complete. */
-    private static void awaitAdmin(Map<String, String> settings) {
+    private static void awaitAdmin(Map<String, String> env) {
         try {
-            if (!new AdminPort(settings).awaitOpen(ADMIN_START_TIMEOUT_SECONDS)) {
-                LOG.warn("the admin is still not listening after {} s: see its log", ADMIN_START_TIMEOUT_SECONDS);
+            if (!new AdminPort(env).awaitOpen(ADMIN_TIMEOUT_SECONDS)) {
+                LOG.warn("the admin is still not listening after {} s: see its log", ADMIN_TIMEOUT_SECONDS);
             }
         } catch (IllegalArgumentException e) {
             LOG.warn("LEVERET_ADMIN_PORT: {}", e.getMessage());

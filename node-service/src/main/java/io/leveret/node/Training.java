@@ -52,11 +52,11 @@ public final class Training {
 
     /** Runs the training. The only argument is an empty directory, which the caller deletes. */
     @SuppressWarnings("IllegalCatch") // must always halt, or the nodes' threads would keep the process alive
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         int status = 0;
         try {
             NodeLog.configure("info", "");
-            train(Path.of(arguments[0]), Boolean.getBoolean(PROFILES_PROPERTY));
+            train(Path.of(args[0]), Boolean.getBoolean(PROFILES_PROPERTY));
         } catch (Exception e) {
             LOG.error("the training run failed", e);
             status = 1;
@@ -72,11 +72,11 @@ public final class Training {
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);
         try {
-            Path directory = Files.createTempDirectory("leveret-warm-up");
+            Path dir = Files.createTempDirectory("leveret-warm-up");
             try (CloseStack cleanup = new CloseStack()) {
-                cleanup.add(() -> FileTree.delete(directory));
+                cleanup.add(() -> FileTree.delete(dir));
                 cleanup.add(NodeLog.suppressNonErrors());
-                List<NodeConfig> nodes = configure(directory, 2);
+                List<NodeConfig> nodes = configure(dir, 2);
                 start(nodes, cleanup);
                 newClients(nodes).runBatched(messages);
             }
@@ -86,8 +86,8 @@ public final class Training {
     }
 
     /** Runs the workload. The nodes are left running, because the process exits next. */
-    private static void train(Path directory, boolean collectsProfiles) throws Exception {
-        List<NodeConfig> nodes = configure(directory, NODE_COUNT);
+    private static void train(Path dir, boolean collectsProfiles) throws Exception {
+        List<NodeConfig> nodes = configure(dir, NODE_COUNT);
         List<NodeServer> servers = start(nodes, new CloseStack());
         TrainingClients clients = newClients(nodes);
         clients.runBatched(collectsProfiles ? PROFILED_MESSAGES : 1);
@@ -96,17 +96,16 @@ public final class Training {
     }
 
     private static List<NodeServer> start(List<NodeConfig> nodes, CloseStack resources) throws Exception {
-        WorkerPool startPool = resources.add(new WorkerPool("training", nodes.size(), 1));
+        WorkerPool pool = resources.add(new WorkerPool("training", nodes.size(), 1));
         List<NodeServer> servers = new ArrayList<>();
-        List<CompletableFuture<?>> bootFutures = new ArrayList<>();
+        List<CompletableFuture<?>> boots = new ArrayList<>();
         for (NodeConfig config : nodes) {
             NodeServer node = new NodeServer(config);
             resources.add(node::abandon);
             servers.add(node);
-            bootFutures.add(CompletableFuture.runAsync(node::boot, startPool));
+            boots.add(CompletableFuture.runAsync(node::boot, pool));
         }
-        CompletableFuture.allOf(bootFutures.toArray(CompletableFuture[]::new))
-                .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture.allOf(boots.toArray(CompletableFuture[]::new)).get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         return servers;
     }
 
@@ -117,7 +116,7 @@ public final class Training {
                 nodes.get(0).bootstrap().password());
     }
 
-    private static List<NodeConfig> configure(Path directory, int count) throws Exception {
+    private static List<NodeConfig> configure(Path dir, int count) throws Exception {
         Iterator<Integer> ports = freePorts(count * PORTS_PER_NODE).iterator();
         List<MemberAddress> members = Stream.of("a@localhost", "b@localhost", "c@localhost")
                 .limit(count)
@@ -138,13 +137,11 @@ public final class Training {
                 "LEVERET_DISK_FREE_LIMIT",
                 "1MB",
                 "LEVERET_LOAD_DEFINITIONS",
-                Files.writeString(directory.resolve("definitions.json"), DEFINITIONS)
-                        .toString()));
+                Files.writeString(dir.resolve("definitions.json"), DEFINITIONS).toString()));
         List<NodeConfig> nodes = new ArrayList<>();
         for (MemberAddress address : members) {
             settings.put("LEVERET_NODE_NAME", address.name().value());
-            settings.put(
-                    "LEVERET_DATA", directory.resolve(address.name().value()).toString());
+            settings.put("LEVERET_DATA", dir.resolve(address.name().value()).toString());
             settings.put("LEVERET_AMQP_PORT", ports.next().toString());
             settings.put("LEVERET_METRICS_PORT", ports.next().toString());
             nodes.add(NodeConfig.fromEnvironment(

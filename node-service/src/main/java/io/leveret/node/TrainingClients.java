@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
     /** Number of ways to connect a publisher and a consumer, each to the leader or to a mirror. */
-    private static final int PLACEMENT_COMBINATIONS = 4;
+    private static final int PLACEMENTS = 4;
 
     private static final int BATCHES_PER_ROUND = 10;
     private static final int BATCH_SIZE = 200;
@@ -34,14 +34,12 @@ record TrainingClients(String host, List<Integer> ports, String password) {
 
     /** Publishes and consumes in batches. The first node leads the queue. */
     void runBatched(int messages) throws IOException, TimeoutException, InterruptedException {
-        for (int round = 0;
-                round < Math.max(PLACEMENT_COMBINATIONS, messages / (BATCHES_PER_ROUND * BATCH_SIZE));
-                round++) {
-            try (Connection publisherConnection = connect(round % 2);
-                    Connection consumerConnection = connect(round / 2 % 2)) {
+        for (int round = 0; round < Math.max(PLACEMENTS, messages / (BATCHES_PER_ROUND * BATCH_SIZE)); round++) {
+            try (Connection publisherConn = connect(round % 2);
+                    Connection consumerConn = connect(round / 2 % 2)) {
                 publishAndConsume(
-                        openPublisher(publisherConnection, QUEUE),
-                        consumerConnection.createChannel(),
+                        openPublisher(publisherConn, QUEUE),
+                        consumerConn.createChannel(),
                         messages < BATCHES_PER_ROUND * BATCH_SIZE ? 1 : BATCHES_PER_ROUND);
             }
         }
@@ -69,10 +67,10 @@ record TrainingClients(String host, List<Integer> ports, String password) {
 
     /** Publishes across a failover. {@code crash} must stop the first node. */
     void runFailover(Runnable crash) throws IOException, TimeoutException, InterruptedException {
-        try (Connection publisherConnection = connect(1);
-                Connection consumerConnection = connect(2)) {
-            Channel publisher = openPublisher(publisherConnection, QUEUE);
-            Channel consumer = consumerConnection.createChannel();
+        try (Connection publisherConn = connect(1);
+                Connection consumerConn = connect(2)) {
+            Channel publisher = openPublisher(publisherConn, QUEUE);
+            Channel consumer = consumerConn.createChannel();
             consumer.basicConsume(QUEUE, true, (tag, delivery) -> {}, tag -> {});
             publish(publisher, QUEUE);
             crash.run();

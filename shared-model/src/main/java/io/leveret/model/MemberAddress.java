@@ -54,7 +54,7 @@ public record MemberAddress(
     public static List<MemberAddress> parseAll(String list) {
         return list.isBlank()
                 ? List.of()
-                : Stream.of(list.split(",")).map(each -> parse(each.strip())).toList();
+                : Stream.of(list.split(",")).map(entry -> parse(entry.strip())).toList();
     }
 
     /** The address of the control API, as {@code host:port}. */

@@ -34,10 +34,10 @@ public final class Plugins {
     private Plugins() {}
 
     /** Returns the optional plugins that the given environment variables enable, sorted. */
-    public static List<String> optionalIn(Map<String, String> variables) {
+    public static List<String> optionalIn(Map<String, String> env) {
         return OPTIONAL.keySet().stream()
-                .filter(each ->
-                        variables.getOrDefault(OPTIONAL.get(each), "").strip().equals("true"))
+                .filter(plugin ->
+                        env.getOrDefault(OPTIONAL.get(plugin), "").strip().equals("true"))
                 .sorted()
                 .toList();
     }

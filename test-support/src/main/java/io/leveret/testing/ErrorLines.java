@@ -94,8 +94,8 @@ public final class ErrorLines
         }
         List<String> unexpected = logs.stream()
                 .flatMap(log -> log.readNewErrors().stream())
-                .filter(line ->
-                        expected.stream().noneMatch(each -> each.matcher(line).find()))
+                .filter(line -> expected.stream()
+                        .noneMatch(pattern -> pattern.matcher(line).find()))
                 .toList();
         if (!unexpected.isEmpty()) {
             throw new AssertionError("%d unexpected ERROR lines. If the test causes them, call ErrorLines.expect:%n%s"

@@ -38,7 +38,7 @@ public final class TestPlan {
     }
 
     /** Prints the title of the selection, followed by one line per prerequisite of its tests. */
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         TestPlan plan = ofThisBuild();
         System.out.println(plan.selection.title + ", source hash " + SourceHash.value());
         plan.selected().flatMap(row -> row.prerequisites.stream()).distinct().forEach(System.out::println);
@@ -79,15 +79,15 @@ public final class TestPlan {
     }
 
     private static List<String> numericValues(Stream<String> column) {
-        return column.filter(each -> each.matches("\\d+")).distinct().toList();
+        return column.filter(value -> value.matches("\\d+")).distinct().toList();
     }
 
-    private static String title(String kind, String number, List<String> validNumbers) {
-        if (!validNumbers.contains(number)) {
+    private static String title(String kind, String number, List<String> valid) {
+        if (!valid.contains(number)) {
             throw new IllegalArgumentException(
-                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, validNumbers.size()));
+                    "there is no %s '%s': choose 1 to %d".formatted(kind, number, valid.size()));
         }
-        return "%s %s of %d".formatted(kind, number, validNumbers.size());
+        return "%s %s of %d".formatted(kind, number, valid.size());
     }
 
     Stream<Row> selected() {

@@ -11,25 +11,25 @@ public final class BindingMutations {
     /**
      * Returns the path of all bindings between a source and a destination.
      *
-     * @param destinationKind {@code q} for a queue, {@code e} for an exchange
+     * @param kind {@code q} for a queue, {@code e} for an exchange
      */
-    public static ControlPath path(String vhost, String source, String destinationKind, String destination) {
-        return ControlPath.of("bindings", vhost, "e", source, destinationKind, destination);
+    public static ControlPath path(String vhost, String source, String kind, String destination) {
+        return ControlPath.of("bindings", vhost, "e", source, kind, destination);
     }
 
     public static Mutation bind(
-            String vhost, String source, String destinationKind, String destination, BindingDeclaration declaration) {
+            String vhost, String source, String kind, String destination, BindingDeclaration declaration) {
         return Mutation.action(
                 "bind",
                 new Mutation.Subject(KIND, vhost, name(source, destination), null),
                 "POST",
-                path(vhost, source, destinationKind, destination),
+                path(vhost, source, kind, destination),
                 declaration);
     }
 
     /** @param key the binding's properties key */
-    public static Mutation unbind(String vhost, String source, String destinationKind, String destination, String key) {
-        ControlPath path = path(vhost, source, destinationKind, destination).plus(key);
+    public static Mutation unbind(String vhost, String source, String kind, String destination, String key) {
+        ControlPath path = path(vhost, source, kind, destination).plus(key);
         return Mutation.delete(KIND, vhost, name(source, destination), path);
     }
 

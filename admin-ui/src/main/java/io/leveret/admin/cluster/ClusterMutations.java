@@ -12,24 +12,24 @@ public final class ClusterMutations {
      *
      * @param criterion {@code number} or {@code load}; null means {@code number}
      */
-    public static Mutation rebalance(@Nullable String criterion, boolean isLeadersOnly) {
+    public static Mutation rebalance(@Nullable String criterion, boolean leadersOnly) {
         return Mutation.action(
                 "rebalance",
                 new Mutation.Subject("queues", "", "all", null),
                 "POST",
-                rebalancePath("queues", criterion, isLeadersOnly),
+                rebalancePath("queues", criterion, leadersOnly),
                 null);
     }
 
     /** Returns the path that previews the result of {@link #rebalance}. */
-    public static ControlPath rebalancePlan(@Nullable String criterion, boolean isLeadersOnly) {
-        return rebalancePath("plan", criterion, isLeadersOnly);
+    public static ControlPath rebalancePlan(@Nullable String criterion, boolean leadersOnly) {
+        return rebalancePath("plan", criterion, leadersOnly);
     }
 
-    private static ControlPath rebalancePath(String lastSegment, @Nullable String criterion, boolean isLeadersOnly) {
+    private static ControlPath rebalancePath(String lastSegment, @Nullable String criterion, boolean leadersOnly) {
         ControlPath path = ControlPath.of("rebalance", lastSegment);
         ControlPath withCriterion = criterion == null ? path : path.with("by", criterion);
-        return isLeadersOnly ? withCriterion.with("leaders-only", "true") : withCriterion;
+        return leadersOnly ? withCriterion.with("leaders-only", "true") : withCriterion;
     }
 
     public static Mutation rename(String name) {

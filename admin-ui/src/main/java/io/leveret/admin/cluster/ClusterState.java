@@ -15,13 +15,13 @@ public final class ClusterState {
     /**
      * Describes the outage of a node, as observed by this admin.
      *
-     * @param noticed when this admin first saw the node down
-     * @param led number of queues that the node led before; null if this admin did not see it go down
+     * @param noticedAt when this admin first saw the node down
+     * @param leaderCount number of queues that the node led before; null if this admin did not see it go down
      */
-    public record Absence(Instant noticed, @Nullable Integer led) {}
+    public record Outage(Instant noticedAt, @Nullable Integer leaderCount) {}
 
     private final List<NodeView> nodes;
-    private final Map<String, Absence> absences;
+    private final Map<String, Outage> outages;
     private final List<String> down;
     private final List<String> paused;
     private final List<String> alarmed;
@@ -29,10 +29,10 @@ public final class ClusterState {
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
 
-    /** @param absences keyed by node name */
-    public ClusterState(List<NodeView> nodes, Map<String, Absence> absences) {
+    /** @param outages keyed by node name */
+    public ClusterState(List<NodeView> nodes, Map<String, Outage> outages) {
         this.nodes = List.copyOf(nodes);
-        this.absences = Map.copyOf(absences);
+        this.outages = Map.copyOf(outages);
         this.down = names(nodes, node -> !node.isRunning());
         this.paused = names(nodes, node -> node.isRunning() && !isServing(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
@@ -92,8 +92,8 @@ public final class ClusterState {
     }
 
     /** Returns the node's outage, or null if the node is running. */
-    public @Nullable Absence absence(String node) {
-        return absences.get(node);
+    public @Nullable Outage outage(String node) {
+        return outages.get(node);
     }
 
     private static List<String> names(List<NodeView> nodes, Predicate<NodeView> filter) {

@@ -15,9 +15,9 @@ public record ControlPath(List<String> segments, String query) {
     }
 
     /** Returns a copy with the given segments appended. */
-    public ControlPath plus(String... extraSegments) {
+    public ControlPath plus(String... suffix) {
         List<String> combined = new ArrayList<>(segments);
-        combined.addAll(List.of(extraSegments));
+        combined.addAll(List.of(suffix));
         return new ControlPath(combined, query);
     }
 
@@ -28,12 +28,12 @@ public record ControlPath(List<String> segments, String query) {
     }
 
     /** Returns a copy that omits statistics, which the node would have to collect from all other nodes. */
-    public ControlPath withoutStatistics() {
+    public ControlPath withoutStats() {
         return with("disable_stats", "true");
     }
 
     /** Returns a copy that allows a node with many queues to respond from its cached queue snapshot. */
-    public ControlPath allowingCached() {
+    public ControlPath allowCached() {
         return with("recent", "true");
     }
 

@@ -50,7 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
  * is responsive, because the backend may already have counted a wrong password.
  */
 public final class NodeClient implements BrokerQueries, BrokerCommands {
-    private static final int INTERNAL_SERVER_ERROR = 500;
+    private static final int SERVER_ERROR = 500;
     private static final int BAD_GATEWAY = 502;
     private static final int SERVICE_UNAVAILABLE = 503;
     private static final int GATEWAY_TIMEOUT = 504;
@@ -61,7 +61,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
             List.of(ControlPath.of("auth-backends"), ControlPath.of("node", "auth-backends"));
 
     /** An import gets one additional timeout period per this many bytes (about a hundred objects). */
-    private static final int IMPORTED_BYTES_PER_TIMEOUT = 16 << 10;
+    private static final int BYTES_PER_TIMEOUT = 16 << 10;
 
     private final List<String> nodes;
     private final ClusterSettings settings;
@@ -115,13 +115,13 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     @Override
-    public <T> T getFrom(String nodeName, ControlPath path, Class<T> type, Consumer<String> onResponse) {
+    public <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse) {
         List<String> errors = new ArrayList<>();
         int first = preferredIndex.get();
         for (int i = 0; i < nodes.size(); i++) {
             String address = nodes.get((first + i) % nodes.size());
             String name = fetchNodeName(address, errors);
-            if (name != null && (nodeName.isEmpty() || nodeName.equals(name))) {
+            if (name != null && (node.isEmpty() || node.equals(name))) {
                 ControlResponse response =
                         tryNode(address, new Call("GET", path, new byte[0], Map.of(), false), errors);
                 if (response != null) {
@@ -131,9 +131,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 }
             }
         }
-        errors.add(
-                0,
-                nodeName.isEmpty() ? "no node is available" : "node '" + nodeName + "' is unknown or not responding");
+        errors.add(0, node.isEmpty() ? "no node is available" : "node '" + node + "' is unknown or not responding");
         throw new BrokerUnavailableException(String.join("; ", errors));
     }
 
@@ -179,11 +177,11 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         byte[] body = mutation.body() == null ? new byte[0] : serialize(mutation.body());
         ControlResponse response =
                 requireSuccess(send(new Call(mutation.method(), mutation.path(), body, mutation.headers(), true)));
-        return new CommandResponse(response.status(), response.header("Location"), bodyAsString(response));
+        return new CommandResponse(response.status(), response.header("Location"), bodyText(response));
     }
 
     /** Queries the other nodes in turn, and prefers the first whose response passes the test from now on. */
-    <T> void switchPreferredNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
+    <T> void switchNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
         int first = preferredIndex.get();
         for (int i = 1; i < nodes.size(); i++) {
@@ -231,8 +229,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 return null;
             }
             // A node may fail after it has applied the change.
-            if (response.status() == GATEWAY_TIMEOUT
-                    || (response.status() == INTERNAL_SERVER_ERROR && call.isChange())) {
+            if (response.status() == GATEWAY_TIMEOUT || (response.status() == SERVER_ERROR && call.isChange())) {
                 throw new UnknownOutcomeException(parseError(response).reason());
             }
             return response;
@@ -261,7 +258,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
      */
     private ControlResponse awaitBackends(ControlRequest request) throws IOException {
         CompletableFuture<ControlResponse> pending = client.sendAsync(request, http);
-        ControlResponse response = awaitResponse(settings.connectTimeout(), pending);
+        ControlResponse response = await(settings.connectTimeout(), pending);
         if (response != null) {
             return response;
         }
@@ -270,7 +267,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 ControlRequest.of(request.address(), "GET", MEMBERS.target(), new byte[0], settings.queryTimeout()),
                 http);
         try {
-            response = awaitResponse(request.timeout(), pending);
+            response = await(request.timeout(), pending);
         } catch (HttpTimeoutException e) {
             response = null;
         }
@@ -282,7 +279,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     /** Returns null if no response arrives within the timeout. */
-    private static @Nullable ControlResponse awaitResponse(Duration timeout, CompletableFuture<ControlResponse> pending)
+    private static @Nullable ControlResponse await(Duration timeout, CompletableFuture<ControlResponse> pending)
             throws IOException {
         try {
             return pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -308,7 +305,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
                 ? settings.commandTimeout()
                 : settings.queryTimeout();
         boolean isImport = call.path().segments().indexOf("definitions") == 0;
-        return isImport ? baseTimeout.multipliedBy(1L + call.body().length / IMPORTED_BYTES_PER_TIMEOUT) : baseTimeout;
+        return isImport ? baseTimeout.multipliedBy(1L + call.body().length / BYTES_PER_TIMEOUT) : baseTimeout;
     }
 
     private ControlResponse requireSuccess(ControlResponse response) {
@@ -322,7 +319,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         throw new BrokerRefusedException(
                 response.status(),
                 parseError(response),
-                bodyAsString(response),
+                bodyText(response),
                 response.uri().getRawPath());
     }
 
@@ -344,7 +341,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
     }
 
     private ApiError parseError(ControlResponse response) {
-        String body = bodyAsString(response);
+        String body = bodyText(response);
         try {
             Map<?, ?> fields = json.readValue(body, Map.class);
             return new ApiError(
@@ -354,7 +351,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         }
     }
 
-    private static String bodyAsString(ControlResponse response) {
+    private static String bodyText(ControlResponse response) {
         return new String(response.body(), StandardCharsets.UTF_8);
     }
 

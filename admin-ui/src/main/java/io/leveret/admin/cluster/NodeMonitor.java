@@ -49,7 +49,7 @@ public class NodeMonitor {
     void poll() {
         try {
             if (!read().hasMajority()) {
-                client.switchPreferredNode(
+                client.switchNode(
                         NODES, NodeView[].class, views -> new ClusterState(List.of(views), Map.of()).hasMajority());
             }
         } catch (BrokerUnavailableException | BrokerRefusedException e) {
@@ -63,16 +63,16 @@ public class NodeMonitor {
         if (lastRead.plus(MAX_POLL_GAP).isAfter(now)) {
             lastState.nodes().forEach(node -> leaderCounts.put(node.name(), node.leaders()));
         }
-        Map<String, ClusterState.Absence> absences = new HashMap<>();
+        Map<String, ClusterState.Outage> outages = new HashMap<>();
         for (NodeView node : nodes) {
             if (!node.isRunning()) {
-                ClusterState.Absence previous = lastState.absence(node.name());
-                absences.put(
+                ClusterState.Outage previous = lastState.outage(node.name());
+                outages.put(
                         node.name(),
-                        previous != null ? previous : new ClusterState.Absence(now, leaderCounts.get(node.name())));
+                        previous != null ? previous : new ClusterState.Outage(now, leaderCounts.get(node.name())));
             }
         }
-        lastState = new ClusterState(nodes, absences);
+        lastState = new ClusterState(nodes, outages);
         lastRead = now;
         return lastState;
     }

@@ -94,8 +94,7 @@ class ConnectionApi {
     @GetMapping("/connections/{name}")
     Object connection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
         return ListQuery.selectColumns(
-                request,
-                requireVisibleConnection(SampleWindows.of(request, ControlPath.of("connections", name)), user));
+                request, requireVisible(SampleWindows.of(request, ControlPath.of("connections", name)), user));
     }
 
     @DeleteMapping("/connections/{name}")
@@ -103,7 +102,7 @@ class ConnectionApi {
             @PathVariable String name,
             @RequestHeader(name = "X-Reason", defaultValue = "Closed via management plugin") String reason,
             SignedInUser user) {
-        ConnectionView connection = requireVisibleConnection(ControlPath.of("connections", name), user);
+        ConnectionView connection = requireVisible(ControlPath.of("connections", name), user);
         if (!user.isAdministrator() && !user.owns(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
         }
@@ -112,7 +111,7 @@ class ConnectionApi {
 
     @GetMapping("/connections/{name}/channels")
     Object channelsOfConnection(@PathVariable String name, HttpServletRequest request, SignedInUser user) {
-        requireVisibleConnection(ControlPath.of("connections", name), user);
+        requireVisible(ControlPath.of("connections", name), user);
         return ListQuery.of(request)
                 .apply(queries.list(ControlPath.of("connections", name, "channels"), ChannelView.class));
     }
@@ -157,7 +156,7 @@ class ConnectionApi {
                 .toList();
     }
 
-    private ConnectionView requireVisibleConnection(ControlPath path, SignedInUser user) {
+    private ConnectionView requireVisible(ControlPath path, SignedInUser user) {
         ConnectionView connection = ApiException.orNotFound(queries.find(path, ConnectionView.class));
         if (!user.maySeeClientsOf(connection.user())) {
             throw ApiAccessInterceptor.denied("User not authorised to access object");
@@ -166,21 +165,22 @@ class ConnectionApi {
     }
 
     private List<ConnectionView> visibleConnections(HttpServletRequest request, SignedInUser user) {
-        List<ConnectionView> all =
+        List<ConnectionView> connections =
                 queries.list(SampleWindows.of(request, ControlPath.of("connections")), ConnectionView.class);
-        return all.stream()
+        return connections.stream()
                 .filter(connection -> user.maySeeClientsOf(connection.user()))
                 .toList();
     }
 
     private List<ChannelView> visibleChannels(HttpServletRequest request, SignedInUser user) {
-        List<ChannelView> all = queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
-        return all.stream()
+        List<ChannelView> channels =
+                queries.list(SampleWindows.of(request, ControlPath.of("channels")), ChannelView.class);
+        return channels.stream()
                 .filter(channel -> user.maySeeClientsOf(channel.user()))
                 .toList();
     }
 
     private void requireVhost(String vhost) {
-        ApiException.orNotFound(queries.find(ControlPath.of("vhosts", vhost).withoutStatistics(), VhostView.class));
+        ApiException.orNotFound(queries.find(ControlPath.of("vhosts", vhost).withoutStats(), VhostView.class));
     }
 }

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 /** A row of the message counter table on the connection and channel pages. */
 public record CounterRow(String name, String total, String perSecond) {
     static List<CounterRow> of(@Nullable MessageStats stats) {
-        List<CounterRow> list = new ArrayList<>();
+        List<CounterRow> rows = new ArrayList<>();
         if (stats != null) {
             stats.counts()
-                    .forEach((counter, count) -> list.add(new CounterRow(
+                    .forEach((counter, count) -> rows.add(new CounterRow(
                             counter.word().replace('_', ' '),
                             Formats.number(count.total()),
                             Formats.rate(count.perSecond()))));
         }
-        return list;
+        return rows;
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A vhost that is replicated between two clusters, formatted for display. */
 public record VhostRow(StandbyView view) {
     private static final int MAX_QUEUES = 100;
-    private static final long FRACTIONAL_LAG_LIMIT_MILLIS = 10_000;
+    private static final long MAX_PRECISE_LAG_MILLIS = 10_000;
 
     /** A queue of a passive vhost. */
     public record PassiveQueue(
@@ -88,14 +88,14 @@ public record VhostRow(StandbyView view) {
     public List<PassiveQueue> queues() {
         return allQueues().stream()
                 .sorted(Comparator.comparingLong(
-                        copy -> copy.lagMillis() == null ? Long.MIN_VALUE : -(copy.lagMillis() / 1000)))
+                        queue -> queue.lagMillis() == null ? Long.MIN_VALUE : -(queue.lagMillis() / 1000)))
                 .limit(MAX_QUEUES)
-                .map(copy -> new PassiveQueue(
-                        copy.name(),
-                        lag(copy.lagMillis()),
-                        Formats.number(copy.waiting()),
-                        Formats.number(copy.messages()),
-                        copy.reason()))
+                .map(queue -> new PassiveQueue(
+                        queue.name(),
+                        lag(queue.lagMillis()),
+                        Formats.number(queue.waiting()),
+                        Formats.number(queue.messages()),
+                        queue.reason()))
                 .toList();
     }
 
@@ -111,7 +111,7 @@ public record VhostRow(StandbyView view) {
         if (millis == null) {
             return Formats.UNKNOWN;
         }
-        return millis < FRACTIONAL_LAG_LIMIT_MILLIS
+        return millis < MAX_PRECISE_LAG_MILLIS
                 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3)
                 : Formats.duration(Duration.ofMillis(millis));
     }

@@ -34,10 +34,10 @@ class DefinitionsPages {
 
     private final BrokerQueries queries;
     private final BrokerCommands commands;
-    private final BackgroundImports backgroundImports;
+    private final BackgroundImports imports;
 
-    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports backgroundImports) {
-        this.backgroundImports = backgroundImports;
+    DefinitionsPages(BrokerQueries queries, BrokerCommands commands, BackgroundImports imports) {
+        this.imports = imports;
         this.queries = queries;
         this.commands = commands;
     }
@@ -46,8 +46,8 @@ class DefinitionsPages {
     @RequiresTag(Tag.ADMINISTRATOR)
     String page(
             @ModelAttribute("frame") PageFrame frame, Model model, SignedInUser user, HttpServletResponse response) {
-        model.addAllAttributes(backgroundImports.takeOutcome(user.identity()));
-        boolean hasPendingImport = backgroundImports.hasImportFor(user.identity());
+        model.addAllAttributes(imports.takeOutcome(user.identity()));
+        boolean hasPendingImport = imports.hasImportFor(user.identity());
         if (hasPendingImport) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
@@ -80,7 +80,7 @@ class DefinitionsPages {
             throws IOException {
         byte[] bytes = file.getBytes();
         String name = String.valueOf(file.getOriginalFilename());
-        if (!backgroundImports.start(user.identity(), () -> runImport(name, bytes, into, isDryRun))) {
+        if (!imports.start(user.identity(), () -> runImport(name, bytes, into, isDryRun))) {
             flash.addFlashAttribute(
                     "refused", "Another import is in progress. Upload the file again when it has finished.");
         }
@@ -93,9 +93,8 @@ class DefinitionsPages {
                     vhost,
                     JsonBody.withRawElements(file, "the file is not JSON").fields());
             ImportReport report = isDryRun ? upload.dryRun(queries) : applyImport(upload);
-            String messageFormat =
-                    isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
-            return Map.of("done", messageFormat.formatted(name, report.summary()), "report", report);
+            String format = isDryRun ? "Nothing was changed. An import of %s would give: %s." : "Imported %s: %s.";
+            return Map.of("done", format.formatted(name, report.summary()), "report", report);
         } catch (ApiException e) {
             return Map.of("refused", String.valueOf(e.getMessage()));
         } catch (BrokerRefusedException e) {

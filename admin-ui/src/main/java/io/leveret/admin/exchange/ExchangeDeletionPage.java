@@ -87,7 +87,7 @@ class ExchangeDeletionPage {
 
     private Bindings bindings(String vhost, String name) {
         ControlPath path = ExchangeMutations.path(vhost, name);
-        BindingPage outgoing = queries.get(ExchangeMutations.outgoingBindingsPath(path, "", 1), BindingPage.class);
+        BindingPage outgoing = queries.get(ExchangeMutations.bindingsPage(path, "", 1), BindingPage.class);
         // A binding from the exchange to itself appears in both lists.
         List<BindingView> incoming = queries.list(path.plus("bindings", "destination"), BindingView.class).stream()
                 .filter(binding -> !binding.source().equals(name))

@@ -19,7 +19,7 @@ final class ExchangeMutations {
      * Returns the path of one page of an exchange's outgoing bindings, filtered by destination or routing key. They are
      * paged because there may be one per queue.
      */
-    static ControlPath outgoingBindingsPath(ControlPath exchange, String filter, int page) {
+    static ControlPath bindingsPage(ControlPath exchange, String filter, int page) {
         return exchange.plus("bindings", "source", "page")
                 .with("page", Integer.toString(page))
                 .with("text", filter);

@@ -101,12 +101,12 @@ class ExchangePage {
         ExchangeView exchange = queries.get(path, ExchangeView.class);
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
         model.addAttribute("one", exchange);
-        List<ExchangeView.Incoming> incoming = exchange.incoming();
+        List<ExchangeView.Incoming> senders = exchange.incoming();
         model.addAttribute(
                 "incoming",
-                incoming == null
+                senders == null
                         ? List.of()
-                        : incoming.stream().map(PublisherRow::new).toList());
+                        : senders.stream().map(PublisherRow::new).toList());
         model.addAttribute("from", outgoingBindings(path, frame.query()));
         model.addAttribute(
                 "to",
@@ -120,8 +120,8 @@ class ExchangePage {
 
     private TableList<BindingRow> outgoingBindings(ControlPath exchange, PageQuery query) {
         BindingPage page = queries.get(
-                ExchangeMutations.outgoingBindingsPath(
-                        exchange, query.value("bound"), TableList.parseIntOrDefault(query.value("page"), 1)),
+                ExchangeMutations.bindingsPage(
+                        exchange, query.value("bound"), TableList.parseInt(query.value("page"), 1)),
                 BindingPage.class);
         return TableList.ofPage(
                 page.bindings().stream().map(BindingRow::to).toList(),
@@ -158,7 +158,7 @@ class ExchangePage {
         return "redirect:" + Paths.exchange(vhost, name);
     }
 
-    private static String destinationKind(Map<String, String> fields) {
+    private static String targetKind(Map<String, String> fields) {
         return "exchange".equals(fields.get("kind")) ? "e" : "q";
     }
 
@@ -166,15 +166,15 @@ class ExchangePage {
         String destination = fields.getOrDefault("destination", "");
         BindingDeclaration declaration =
                 new BindingDeclaration(fields.getOrDefault("routing_key", ""), FormPairs.of(fields, "arguments"));
-        commands.apply(BindingMutations.bind(vhost, name, destinationKind(fields), destination, declaration));
+        commands.apply(BindingMutations.bind(vhost, name, targetKind(fields), destination, declaration));
         flash.addFlashAttribute("done", "Bound to " + destination + ".");
     }
 
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String destination = fields.getOrDefault("destination", "");
         Confirmation.forUnbind(name, destination, Paths.exchange(vhost, name)).requireConfirmed(fields);
-        commands.apply(BindingMutations.unbind(
-                vhost, name, destinationKind(fields), destination, fields.getOrDefault("key", "~")));
+        commands.apply(
+                BindingMutations.unbind(vhost, name, targetKind(fields), destination, fields.getOrDefault("key", "~")));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 

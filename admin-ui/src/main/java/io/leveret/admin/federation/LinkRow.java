@@ -13,9 +13,8 @@ public record LinkRow(FederationLinkView link, ClusterState cluster) {
     }
 
     public String there() {
-        String upstream =
-                link.queue() != null ? "queue " + link.upstreamQueue() : "exchange " + link.upstreamExchange();
-        return link.uri().isEmpty() ? upstream : upstream + " at " + link.uri();
+        String source = link.queue() != null ? "queue " + link.upstreamQueue() : "exchange " + link.upstreamExchange();
+        return link.uri().isEmpty() ? source : source + " at " + link.uri();
     }
 
     public Pill status() {

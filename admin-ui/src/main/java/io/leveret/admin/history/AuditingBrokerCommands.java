@@ -39,17 +39,17 @@ class AuditingBrokerCommands implements BrokerCommands {
     private static final int MAX_JSON_CHARS = 200_000;
     private static final int MAX_REASON_CHARS = 2_000;
 
-    private final NodeClient nodeClient;
+    private final NodeClient client;
     private final List<ClusterCache> caches;
-    private final HistoryWriter changes;
+    private final HistoryWriter writer;
     private final Caller caller;
     private final Clock clock;
 
     AuditingBrokerCommands(
-            NodeClient nodeClient, List<ClusterCache> caches, HistoryWriter changes, Caller caller, Clock clock) {
-        this.nodeClient = nodeClient;
+            NodeClient client, List<ClusterCache> caches, HistoryWriter writer, Caller caller, Clock clock) {
+        this.client = client;
         this.caches = List.copyOf(caches);
-        this.changes = changes;
+        this.writer = writer;
         this.caller = caller;
         this.clock = clock;
     }
@@ -58,12 +58,11 @@ class AuditingBrokerCommands implements BrokerCommands {
     public CommandResponse apply(Mutation mutation) {
         String id = UUID.randomUUID().toString();
         Change change = recordStart(
-                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, fetchCurrentState(mutation)),
-                mutation);
+                new Change(id, clock.instant(), caller.name(), caller.via(), mutation, fetchState(mutation)), mutation);
         try {
             CommandResponse response = send(mutation.withHeader(TimelineEntry.ID_HEADER, id)
                     .withHeader(TimelineEntry.VIA_HEADER, caller.via()));
-            recordOutcome(change, Change.Outcome.DONE, null, fetchCurrentState(mutation));
+            recordOutcome(change, Change.Outcome.DONE, null, fetchState(mutation));
             return response;
         } catch (BrokerRefusedException e) {
             recordOutcome(change, Change.Outcome.REFUSED, e.getMessage(), null);
@@ -80,22 +79,21 @@ class AuditingBrokerCommands implements BrokerCommands {
     /** Always clears the caches, because even a change that got no response may have been applied. */
     private CommandResponse send(Mutation mutation) {
         try {
-            return nodeClient.apply(mutation);
+            return client.apply(mutation);
         } finally {
             caches.forEach(ClusterCache::clear);
         }
     }
 
     /** Returns the object's current definition as JSON, or null if it does not exist. */
-    private @Nullable String fetchCurrentState(Mutation mutation) {
+    private @Nullable String fetchState(Mutation mutation) {
         ControlPath statePath = mutation.subject().statePath();
         if (statePath == null) {
             return null;
         }
         try {
-            JsonNode object = nodeClient
-                    .getIfSmall(statePath.withoutStatistics(), MAX_JSON_CHARS)
-                    .orElse(null);
+            JsonNode object =
+                    client.getIfSmall(statePath.withoutStats(), MAX_JSON_CHARS).orElse(null);
             if (object == null) {
                 return TimelineEntry.Result.NOT_STORED;
             }
@@ -111,7 +109,7 @@ class AuditingBrokerCommands implements BrokerCommands {
 
     private @Nullable Change recordStart(Change change, Mutation mutation) {
         try {
-            changes.insert(change);
+            writer.insert(change);
             return change;
         } catch (DataAccessException | TransactionException e) {
             LOG.error(
@@ -131,7 +129,7 @@ class AuditingBrokerCommands implements BrokerCommands {
         }
         String redactedReason = reason == null ? null : truncate(PasswordRedactor.redact(reason));
         try {
-            changes.complete(change.entryId(), row -> row.complete(outcome, redactedReason, after));
+            writer.complete(change.entryId(), row -> row.complete(outcome, redactedReason, after));
         } catch (DataAccessException | TransactionException e) {
             LOG.error(
                     "The history database has failed. The result of a change is not recorded: {} {}",

@@ -64,11 +64,11 @@ public record ChangeRow(Change change, TimelineEntry entry) {
     private static String describe(QueueSet set) {
         String line = QueueSet.text(set.effect(), set.count())
                 + (set.vhost().isEmpty() ? " in other vhosts" : " in " + set.vhost());
-        int omittedCount = set.count() - set.names().size();
+        int omitted = set.count() - set.names().size();
         return set.names().isEmpty()
                 ? line
                 : line + ": " + String.join(", ", set.names())
-                        + (omittedCount > 0 ? " and " + Formats.number(omittedCount) + " more" : "");
+                        + (omitted > 0 ? " and " + Formats.number(omitted) + " more" : "");
     }
 
     TimelineView view() {

@@ -51,12 +51,12 @@ class HistoryWriter {
 
     /** Stores timeline entries. Idempotent. */
     synchronized void importEntries(List<TimelineEntry> entries) {
-        Map<String, Change> existingRows = new HashMap<>();
+        Map<String, Change> existing = new HashMap<>();
         changes.findByEntryIdIn(entries.stream().map(TimelineEntry::id).toList())
-                .forEach(row -> existingRows.put(row.entryId(), row));
+                .forEach(row -> existing.put(row.entryId(), row));
         List<Change> changed = new ArrayList<>();
         for (TimelineEntry entry : entries) {
-            Change row = existingRows.get(entry.id());
+            Change row = existing.get(entry.id());
             if (row == null && tryLinkLegacyRow(entry)) {
                 continue;
             }

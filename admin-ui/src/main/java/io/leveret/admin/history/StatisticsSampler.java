@@ -33,7 +33,7 @@ public class StatisticsSampler {
     private static final long POLL_INTERVAL_MILLIS = 5_000;
     private static final Duration MEMORY_RETENTION = Duration.ofMinutes(10);
     private static final Duration PERSIST_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration DATABASE_RETENTION = Duration.ofDays(7);
+    private static final Duration DB_RETENTION = Duration.ofDays(7);
 
     /** Sampling reads every queue, so one poll is skipped per this many queues. */
     private static final int QUEUES_PER_SKIPPED_POLL = 3_000;
@@ -138,7 +138,7 @@ public class StatisticsSampler {
     public void persist(StatisticsSample.Sample sample) {
         try {
             samples.save(new StatisticsSample(sample));
-            samples.deleteOlderThan(sample.takenAt().minus(DATABASE_RETENTION));
+            samples.deleteOlderThan(sample.takenAt().minus(DB_RETENTION));
         } catch (DataAccessException e) {
             LOG.warn("Database error: cannot store a statistics sample", e);
         }

@@ -32,10 +32,10 @@ class TimelineApi {
             throw ApiException.badRequest("'vhost' needs 'name', and 'name' needs 'kind'");
         }
         History.Listing listing = history.listVisible(user, new History.Selection(kind, vhost, name), parseLimit(last));
-        List<TimelineView> views = listing.rows().stream().map(ChangeRow::view).toList();
+        List<TimelineView> items = listing.rows().stream().map(ChangeRow::view).toList();
         return listing.isCurrent()
-                ? ResponseEntity.ok(views)
-                : ResponseEntity.ok().header(STALE_HEADER, "true").body(views);
+                ? ResponseEntity.ok(items)
+                : ResponseEntity.ok().header(STALE_HEADER, "true").body(items);
     }
 
     private static int parseLimit(String last) {

@@ -86,14 +86,14 @@ class LimitPages {
         String value = fields.getOrDefault("value", "");
         String action = fields.getOrDefault("do", "");
         boolean isVhost = kind.equals(VHOST);
-        String ownerLabel = (isVhost ? "virtual host " : "user ") + owner;
+        String label = (isVhost ? "virtual host " : "user ") + owner;
         try {
             if (action.equals("clear")) {
                 commands.apply(
                         isVhost
                                 ? LimitMutations.clearVhostLimit(owner, limit)
                                 : LimitMutations.clearUserLimit(owner, limit));
-                flash.addFlashAttribute("done", "The limit " + limit + " of " + ownerLabel + " is cleared.");
+                flash.addFlashAttribute("done", "The limit " + limit + " of " + label + " is cleared.");
             } else if (!value.matches("-1|[0-9]{1,9}")) {
                 flash.addFlashAttribute(
                         "refused", limit + " must be a whole number, or -1 for no limit, but it is “" + value + "”.");
@@ -103,7 +103,7 @@ class LimitPages {
                         isVhost
                                 ? LimitMutations.setVhostLimit(owner, limit, number)
                                 : LimitMutations.setUserLimit(owner, limit, number));
-                flash.addFlashAttribute("done", "The limit " + limit + " of " + ownerLabel + " is " + value + ".");
+                flash.addFlashAttribute("done", "The limit " + limit + " of " + label + " is " + value + ".");
             }
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute("refused", e.error().reason());

@@ -51,14 +51,14 @@ class SsoPages {
             ExternalLoginManager logins,
             LoginFailureCookie failures,
             BrokerQueries queries,
-            ClusterSettings clusterSettings,
+            ClusterSettings cluster,
             Clock clock) {
         this.settings = settings;
         this.oidcClient = oidcClient;
         this.logins = logins;
         this.failures = failures;
         this.queries = queries;
-        this.cookie = new EncryptedCookie<>("leveret-sso", PendingLogin.class, clusterSettings.sharedSecret(), clock);
+        this.cookie = new EncryptedCookie<>("leveret-sso", PendingLogin.class, cluster.sharedSecret(), clock);
         this.clock = clock;
     }
 
@@ -122,14 +122,12 @@ class SsoPages {
     }
 
     @ExceptionHandler({LoginFailedException.class, ProviderException.class})
-    void onLoginFailure(RuntimeException e, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        failures.redirectWithError(String.valueOf(e.getMessage()), request, response);
+    void onLoginError(RuntimeException e, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        failures.redirect(String.valueOf(e.getMessage()), request, response);
     }
 
     @ExceptionHandler({BrokerUnavailableException.class, BrokerRefusedException.class})
-    void onBrokerFailure(RuntimeException e, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        onLoginFailure(LoginFailedException.unverifiable(e), request, response);
+    void onNodeError(RuntimeException e, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        onLoginError(LoginFailedException.unverifiable(e), request, response);
     }
 }

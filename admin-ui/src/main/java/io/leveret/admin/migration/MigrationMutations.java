@@ -30,9 +30,9 @@ final class MigrationMutations {
         return step("back", "POST", ControlPath.of("migration", "back"), Map.of());
     }
 
-    /** @param isForced whether to finish even if messages or clients remain */
-    static Mutation finish(boolean isForced, boolean isIgnoringClients) {
-        ControlPath path = isIgnoringClients ? PATH.with("ignore-clients", "true") : PATH;
-        return step("finish", "DELETE", isForced ? path.with("force", "true") : path, null);
+    /** @param force whether to finish even if messages or clients remain */
+    static Mutation finish(boolean force, boolean ignoreClients) {
+        ControlPath path = ignoreClients ? PATH.with("ignore-clients", "true") : PATH;
+        return step("finish", "DELETE", force ? path.with("force", "true") : path, null);
     }
 }

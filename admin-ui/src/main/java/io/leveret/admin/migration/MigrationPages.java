@@ -57,7 +57,7 @@ class MigrationPages {
             Model model,
             RedirectAttributes flash) {
         boolean force = Boolean.parseBoolean(fields.get("force"));
-        boolean isIgnoringClients = Boolean.parseBoolean(fields.get("ignore-clients"));
+        boolean ignoreClients = Boolean.parseBoolean(fields.get("ignore-clients"));
         String amqp = fields.getOrDefault("amqp", "");
         try {
             if (step.equals("check")) {
@@ -66,7 +66,7 @@ class MigrationPages {
                 model.addAttribute("report", report);
                 return migration(model);
             }
-            String successMessage = switch (step) {
+            String message = switch (step) {
                 case "start" -> {
                     List<String> brokers =
                             amqp.isBlank() ? List.of() : List.of(amqp.strip().split("[,\\s]+"));
@@ -82,9 +82,9 @@ class MigrationPages {
                     commands.apply(MigrationMutations.moveBack());
                     yield "Messages now flow back to the source cluster.";
                 }
-                default -> finish(MigrationMutations.finish(force, isIgnoringClients), flash);
+                default -> finish(MigrationMutations.finish(force, ignoreClients), flash);
             };
-            flash.addFlashAttribute("done", successMessage);
+            flash.addFlashAttribute("done", message);
         } catch (BrokerRefusedException e) {
             String reason = FormAction.toSentence(e.error().reason());
             if (step.equals("check")) {

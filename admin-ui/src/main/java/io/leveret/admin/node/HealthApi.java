@@ -56,13 +56,13 @@ class HealthApi {
     @GetMapping("/health/checks/{check:" + Api.HEALTH_CHECKS + "}")
     Object health(
             @PathVariable String check, @RequestParam(defaultValue = "") String node, HttpServletResponse response) {
-        Map<Object, Object> body =
+        Map<Object, Object> json =
                 new LinkedHashMap<>(check(node, response, ControlPath.of("health", "checks", check)));
         // Name the node, so that an operator about to stop one can see that this "ok" may refer to another.
         if (check.startsWith("node-is-") && node.isEmpty() && localNode.isEmpty()) {
-            body.put("node", response.getHeader(NODE_HEADER));
+            json.put("node", response.getHeader(NODE_HEADER));
         }
-        return body;
+        return json;
     }
 
     /** Checks all nodes if there is no target node, because each has its own connections to the backends. */

@@ -62,11 +62,11 @@ class MaintenanceApi {
 
     @DeleteMapping("/reset")
     ResponseEntity<Object> resetAll() {
-        return ApiResponses.of(actions.resetStatistics());
+        return ApiResponses.of(actions.resetStats());
     }
 
     @DeleteMapping("/reset/{name}")
     ResponseEntity<Object> reset(@PathVariable String name) {
-        return ApiResponses.of(actions.resetStatistics(name));
+        return ApiResponses.of(actions.resetStats(name));
     }
 }

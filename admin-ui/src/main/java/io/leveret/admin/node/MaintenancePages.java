@@ -83,10 +83,10 @@ class MaintenancePages {
     String reset(@RequestParam(defaultValue = "") String node, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
             if (node.isEmpty()) {
-                actions.resetStatistics();
+                actions.resetStats();
                 return "The statistics of all nodes are reset.";
             }
-            actions.resetStatistics(node);
+            actions.resetStats(node);
             return "The statistics of " + node + " are reset.";
         });
         return REDIRECT;

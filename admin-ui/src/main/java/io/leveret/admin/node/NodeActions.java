@@ -11,11 +11,11 @@ import org.springframework.stereotype.Component;
 @Component
 class NodeActions {
     private final BrokerCommands commands;
-    private final StatisticsSampler statistics;
+    private final StatisticsSampler sampler;
 
-    NodeActions(BrokerCommands commands, StatisticsSampler statistics) {
+    NodeActions(BrokerCommands commands, StatisticsSampler sampler) {
         this.commands = commands;
-        this.statistics = statistics;
+        this.sampler = sampler;
     }
 
     static ControlPath maintenancePath(String node) {
@@ -30,18 +30,18 @@ class NodeActions {
         return commands.apply(Mutation.action("revive", subject(node), "DELETE", maintenancePath(node), null));
     }
 
-    CommandResponse resetStatistics(String node) {
+    CommandResponse resetStats(String node) {
         return commands.apply(Mutation.action(
                 "reset the statistics of", subject(node), "DELETE", ControlPath.of("reset", node), null));
     }
 
     /** Resets the statistics of all nodes, and this admin's chart samples. */
-    CommandResponse resetStatistics() {
+    CommandResponse resetStats() {
         Mutation.Subject subject = new Mutation.Subject("statistics", "", "of all nodes", null);
-        CommandResponse response =
+        CommandResponse result =
                 commands.apply(Mutation.action("reset", subject, "DELETE", ControlPath.of("reset"), null));
-        statistics.deleteAll();
-        return response;
+        sampler.deleteAll();
+        return result;
     }
 
     private static Mutation.Subject subject(String node) {

@@ -36,11 +36,11 @@ class Charts {
     private static final int MIN_STEP_SECONDS = 5;
     private static final long RATE_WINDOW_MILLIS = 40_000;
 
-    private final StatisticsSampler statistics;
+    private final StatisticsSampler sampler;
     private final BrokerQueries queries;
 
-    Charts(StatisticsSampler statistics, BrokerQueries queries) {
-        this.statistics = statistics;
+    Charts(StatisticsSampler sampler, BrokerQueries queries) {
+        this.sampler = sampler;
         this.queries = queries;
     }
 
@@ -54,7 +54,7 @@ class Charts {
 
     List<Chart> of(String span, PageFrame frame) {
         Duration length = Objects.requireNonNull(SPANS.get(spans(frame).contains(span) ? span : DEFAULT_SPAN));
-        List<Sample> samples = frame.isMonitoring() ? statistics.samplesForLast(length) : fetchUserVhostSamples(length);
+        List<Sample> samples = frame.isMonitoring() ? sampler.samplesForLast(length) : fetchSamples(length);
         List<Instant> instants = samples.stream().map(Sample::takenAt).toList();
         return List.of(
                 Chart.of(
@@ -75,11 +75,11 @@ class Charts {
                                 series("Ack", samples, Sample::acked, "/s"))));
     }
 
-    private List<Sample> fetchUserVhostSamples(Duration span) {
+    private List<Sample> fetchSamples(Duration span) {
         String step = Long.toString(Math.max(MIN_STEP_SECONDS, span.toSeconds() / STEPS));
-        ControlPath path = ControlPath.of("overview").allowingCached();
-        for (Window.Figures metricGroup : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
-            path = path.with(metricGroup.age(), Long.toString(span.toSeconds())).with(metricGroup.interval(), step);
+        ControlPath path = ControlPath.of("overview").allowCached();
+        for (Window.Figures group : List.of(Window.Figures.LENGTHS, Window.Figures.MESSAGE_RATES)) {
+            path = path.with(group.age(), Long.toString(span.toSeconds())).with(group.interval(), step);
         }
         OverviewView overview = queries.get(path, OverviewView.class);
         Samples ready = overview.queueTotals().readyRate().samples();

@@ -69,7 +69,7 @@ class ClusterPage {
         model.addAttribute(
                 "placements", placements.stream().limit(MAX_PLACEMENT_ROWS).toList());
         model.addAttribute("placementCount", placements.size());
-        model.addAttribute("list", replicaMatrix(groups, nodes, request));
+        model.addAttribute("list", buildMatrix(groups, nodes, request));
         model.addAttribute("nodes", nodes.stream().map(NodeRow::new).toList());
         model.addAttribute(
                 "nodeNames",
@@ -89,23 +89,22 @@ class ClusterPage {
     }
 
     private void addWhatIf(PageFrame frame, HttpServletRequest request, Model model) {
-        List<String> selectedNodes =
-                List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
-        String departure = request.getParameter("if");
-        model.addAttribute("without", selectedNodes);
+        List<String> nodes = List.of(Objects.requireNonNullElse(request.getParameterValues("without"), new String[0]));
+        String scenario = request.getParameter("if");
+        model.addAttribute("without", nodes);
         String zone = request.getParameter("zone");
         if (zone != null) {
             addForecast("lose zone " + zone, ControlPath.of("what-if").with("lose-zone", zone), frame, model);
-        } else if (departure != null && selectedNodes.isEmpty()) {
+        } else if (scenario != null && nodes.isEmpty()) {
             model.addAttribute("noForecast", "Choose at least one node.");
-        } else if (departure != null) {
-            String verb = departure.equals("stop") ? "stop" : "lose";
-            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", selectedNodes)), frame, model);
+        } else if (scenario != null) {
+            String verb = scenario.equals("stop") ? "stop" : "lose";
+            addForecast(verb, ControlPath.of("what-if").with(verb, String.join(",", nodes)), frame, model);
         }
     }
 
-    private void addForecast(String departure, ControlPath path, PageFrame frame, Model model) {
-        model.addAttribute("departure", departure);
+    private void addForecast(String scenario, ControlPath path, PageFrame frame, Model model) {
+        model.addAttribute("departure", scenario);
         try {
             model.addAttribute("forecast", queries.get(path, WhatIf.class).naming(frame::shows));
         } catch (BrokerRefusedException e) {
@@ -113,8 +112,7 @@ class ClusterPage {
         }
     }
 
-    private TableList<RiskRow> replicaMatrix(
-            List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {
+    private TableList<RiskRow> buildMatrix(List<QueueSafety> groups, List<NodeView> nodes, HttpServletRequest request) {
         PageQuery query = PageQuery.of(request);
         String leader = query.value("leader");
         String placementKey = query.value("copies");
@@ -150,18 +148,18 @@ class ClusterPage {
     }
 
     private void rebalance(Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
-        boolean isLeadersOnly = fields.containsKey("leaders_only");
+        boolean leadersOnly = fields.containsKey("leaders_only");
         if (!Confirmation.isConfirmed(fields)) {
-            rebalanceConfirmation(frame.cluster(), isLeadersOnly).requireConfirmed(fields);
+            rebalanceConfirmation(frame.cluster(), leadersOnly).requireConfirmed(fields);
         }
-        commands.apply(ClusterMutations.rebalance(null, isLeadersOnly));
+        commands.apply(ClusterMutations.rebalance(null, leadersOnly));
         flash.addFlashAttribute(
                 "done", "Rebalancing has started. The table below shows where the replicas and leaders are.");
     }
 
-    private Confirmation rebalanceConfirmation(ClusterState cluster, boolean isLeadersOnly) {
+    private Confirmation rebalanceConfirmation(ClusterState cluster, boolean leadersOnly) {
         // A node of release 1.0.0 moves only leaders.
-        RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, isLeadersOnly), RebalancePlan.class)
+        RebalancePlan plan = queries.find(ClusterMutations.rebalancePlan(null, leadersOnly), RebalancePlan.class)
                 .orElseGet(() -> new RebalancePlan(
                         List.of(), queries.list(ControlPath.of("rebalance", "queues"), QueueMoves.class), List.of()));
         String replicas = formatTotal(plan.replicas(), "replica");
@@ -190,8 +188,8 @@ class ClusterPage {
 
     private static Stream<String> describeMoves(List<QueueMoves> moves, String noun, ClusterState cluster) {
         return moves.stream()
-                .map(each -> cluster.shortName(each.from()) + " → " + cluster.shortName(each.to()) + ": "
-                        + Formats.count(each.queues(), noun));
+                .map(move -> cluster.shortName(move.from()) + " → " + cluster.shortName(move.to()) + ": "
+                        + Formats.count(move.queues(), noun));
     }
 
     private void rename(String name, RedirectAttributes flash) {
@@ -233,7 +231,7 @@ class ClusterPage {
     private List<DownNodeNotice> downNotices(String name, PageFrame frame) {
         List<QueueSafety> queues = frame.assessSafety(queueList.groups());
         return DownNodeNotice.all(frame.cluster(), queues, clock).stream()
-                .filter(node -> node.name().equals(name))
+                .filter(notice -> notice.name().equals(name))
                 .toList();
     }
 }

@@ -18,7 +18,9 @@ public record DownNodeNotice(String name, String since, String held) {
         return cluster.nodes().stream()
                 .filter(node -> !node.isRunning())
                 .map(node -> new DownNodeNotice(
-                        node.name(), since(cluster.absence(node.name()), clock), held(node, cluster, queues)))
+                        node.name(),
+                        describeOutage(cluster.outage(node.name()), clock),
+                        describeQueues(node, cluster, queues)))
                 .toList();
     }
 
@@ -31,31 +33,31 @@ public record DownNodeNotice(String name, String since, String held) {
         return name.substring(name.indexOf('@') + 1);
     }
 
-    private static String since(ClusterState.@Nullable Absence absence, Clock clock) {
-        if (absence == null) {
+    private static String describeOutage(ClusterState.@Nullable Outage outage, Clock clock) {
+        if (outage == null) {
             return "";
         }
-        String time = "since " + Formats.time(absence.noticed()) + " UTC";
-        return absence.led() == null
+        String time = "since " + Formats.time(outage.noticedAt()) + " UTC";
+        return outage.leaderCount() == null
                 ? time + " or earlier"
-                : time + " (" + Formats.duration(Duration.between(absence.noticed(), clock.instant())) + ")";
+                : time + " (" + Formats.duration(Duration.between(outage.noticedAt(), clock.instant())) + ")";
     }
 
-    private static String held(NodeView node, ClusterState cluster, List<QueueSafety> queues) {
+    private static String describeQueues(NodeView node, ClusterState cluster, List<QueueSafety> queues) {
         if (node.role() == NodeRole.WITNESS) {
             return "It is a witness: it holds no queues, but its vote is missing.";
         }
-        ClusterState.Absence absence = cluster.absence(node.name());
-        Integer leaderCount = absence == null ? null : absence.led();
-        long leaderlessCount = queues.stream()
+        ClusterState.Outage outage = cluster.outage(node.name());
+        Integer leaderCount = outage == null ? null : outage.leaderCount();
+        long leaderless = queues.stream()
                 .filter(queue -> node.name().equals(queue.queue().leader()))
                 .mapToLong(QueueSafety::count)
                 .sum();
         return (leaderCount == null || leaderCount == 0 ? "" : "It led " + Formats.count(leaderCount, "queue") + ". ")
                 + "It has replicas of " + Formats.count((long) node.leaders() + node.mirrors(), "queue") + "."
-                + (leaderlessCount == 0
+                + (leaderless == 0
                         ? ""
-                        : " Without it, " + Formats.count(leaderlessCount, "queue")
-                                + (leaderlessCount == 1 ? " has" : " have") + " no leader.");
+                        : " Without it, " + Formats.count(leaderless, "queue") + (leaderless == 1 ? " has" : " have")
+                                + " no leader.");
     }
 }

@@ -33,7 +33,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
                             : ""));
         }
         if (loss.incomplete() > 0) {
-            Long messages = loss.messagesAbsent();
+            Long messages = loss.missingMessages();
             parts.add(Formats.count(loss.incomplete(), "queue") + " would lack unsynchronised messages"
                     + (messages == null ? "" : " (" + Formats.number(messages) + " in all)"));
         }

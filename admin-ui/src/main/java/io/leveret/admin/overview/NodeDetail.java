@@ -51,20 +51,20 @@ public record NodeDetail(NodeView node) {
 
     public List<Counter> counters() {
         CounterSet counters = node.counters();
-        List<Counter> list = new ArrayList<>();
+        List<Counter> rows = new ArrayList<>();
         if (counters != null) {
             counters.counts()
-                    .forEach((name, count) -> list.add(new Counter(
+                    .forEach((name, count) -> rows.add(new Counter(
                             COUNTER_LABELS.getOrDefault(name, name),
                             name.endsWith("_bytes") ? Formats.bytes(count.total()) : Formats.number(count.total()),
                             name.endsWith("_bytes")
                                     ? Formats.bytes(Math.round(count.perSecond()))
                                     : Formats.rate(count.perSecond()))));
             // Hide the other counters, which exist only for compatibility with tools.
-            list.removeIf(counter -> !COUNTER_LABELS.containsValue(counter.name()));
-            list.sort(Comparator.comparing(Counter::name));
+            rows.removeIf(counter -> !COUNTER_LABELS.containsValue(counter.name()));
+            rows.sort(Comparator.comparing(Counter::name));
         }
-        return list;
+        return rows;
     }
 
     /** Returns the memory breakdown, largest first. */

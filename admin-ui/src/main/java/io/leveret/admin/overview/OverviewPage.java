@@ -58,7 +58,7 @@ class OverviewPage {
             @ModelAttribute("frame") PageFrame frame,
             HttpServletRequest request,
             Model model) {
-        OverviewView overview = queries.get(ControlPath.of("overview").allowingCached(), OverviewView.class);
+        OverviewView overview = queries.get(ControlPath.of("overview").allowCached(), OverviewView.class);
         ClusterState cluster = frame.cluster();
         List<QueueSafety> queues = frame.assessSafety(queueList.groups());
         model.addAttribute("alarms", AlarmBanners.of(cluster));

@@ -27,7 +27,7 @@ public record PlacementRow(Layout shape, long count) {
                     group.verdict(),
                     nodes.stream()
                             .map(node -> RiskRow.cell(
-                                    group, node, clock, mark -> mark.replica().state()))
+                                    group, node, clock, badge -> badge.replica().state()))
                             .toList());
         }
 

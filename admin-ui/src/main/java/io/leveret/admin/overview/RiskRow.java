@@ -48,12 +48,12 @@ public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
         return Advice.of(safety);
     }
 
-    static Cell cell(QueueSafety safety, NodeView node, Clock clock, Function<ReplicaBadge, String> labelFunction) {
+    static Cell cell(QueueSafety safety, NodeView node, Clock clock, Function<ReplicaBadge, String> labeler) {
         return safety.replicas().stream()
                 .filter(replica -> replica.node().equals(node.name()))
                 .findFirst()
                 .map(replica -> ReplicaBadge.of(replica, safety.cluster(), clock))
-                .map(mark -> new Cell(mark.kind(), mark.kind().equals("leader") ? "leads" : labelFunction.apply(mark)))
+                .map(badge -> new Cell(badge.kind(), badge.kind().equals("leader") ? "leads" : labeler.apply(badge)))
                 .orElse(new Cell("none", "no copy"));
     }
 }

@@ -80,7 +80,8 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
                 .toList();
         boolean isUrgent = !cluster.isHealthy()
                 || groups.stream().anyMatch(group -> group.reason().verdict() != Verdict.ONE_COPY);
-        return new SafetyPanel(Verdicts.summary(cluster, counts), groups, losses, others(counts, cluster), isUrgent);
+        return new SafetyPanel(
+                Verdicts.summary(cluster, counts), groups, losses, describeOthers(counts, cluster), isUrgent);
     }
 
     private static Group group(SafetyReason reason, List<QueueSafety> queues) {
@@ -98,7 +99,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
                 .toList();
     }
 
-    private static String others(Map<Verdict, Long> counts, ClusterState cluster) {
+    private static String describeOthers(Map<Verdict, Long> counts, ClusterState cluster) {
         long safe = counts.getOrDefault(Verdict.SAFE, 0L);
         long temporary = counts.getOrDefault(Verdict.TEMPORARY, 0L);
         return (cluster.hasMajority() && !cluster.hasSpareNode() ? "All queues stop if any running node is lost. " : "")

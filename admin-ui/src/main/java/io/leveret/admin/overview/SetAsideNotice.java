@@ -23,13 +23,13 @@ public record SetAsideNotice(String name, String title, List<Row> rows, String m
         for (NodeView node : cluster.nodes()) {
             SetAsideSummary summary = node.setAside();
             if (summary != null && summary.queues() > 0) {
-                int omittedCount = summary.queues() - summary.first().size();
+                int omitted = summary.queues() - summary.first().size();
                 notices.add(new SetAsideNotice(
                         node.name(),
                         node.name() + " has set aside " + Formats.count(summary.messages(), "message") + " of "
                                 + Formats.count(summary.queues(), "queue"),
                         summary.first().stream().map(SetAsideNotice::row).toList(),
-                        omittedCount == 0 ? "" : Formats.count(omittedCount, "more queue")));
+                        omitted == 0 ? "" : Formats.count(omitted, "more queue")));
             }
         }
         return notices;

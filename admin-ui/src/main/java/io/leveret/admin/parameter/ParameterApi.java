@@ -58,7 +58,7 @@ class ParameterApi {
     Object parameter(
             @PathVariable String component, @PathVariable String vhost, @PathVariable String name, SignedInUser user) {
         return ApiException.orNotFound(queries.find(path(component, vhost, name), ParameterView.class)
-                .filter(parameter -> isVisibleTo(parameter, user)));
+                .filter(param -> isVisibleTo(param, user)));
     }
 
     @PutMapping("/parameters/{component}/{vhost}/{name}")
@@ -112,12 +112,12 @@ class ParameterApi {
 
     private List<ParameterView> listVisible(ControlPath path, SignedInUser user) {
         return queries.list(path, ParameterView.class).stream()
-                .filter(parameter -> isVisibleTo(parameter, user))
+                .filter(param -> isVisibleTo(param, user))
                 .toList();
     }
 
-    private static boolean isVisibleTo(ParameterView parameter, SignedInUser user) {
-        return user.isAdministrator() || !ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
+    private static boolean isVisibleTo(ParameterView param, SignedInUser user) {
+        return user.isAdministrator() || !ParameterDefinition.isStandbyLink(param.component(), param.value());
     }
 
     private static ControlPath path(String component, String vhost, String name) {

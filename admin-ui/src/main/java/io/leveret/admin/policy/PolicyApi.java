@@ -139,10 +139,9 @@ class PolicyApi {
             String path, String kind, String vhost, String name, byte @Nullable [] body, HttpServletRequest request) {
         JsonBody policy = JsonBody.of(body).require("pattern", "definition");
         if (DryRun.isRequested(request)) {
-            Map<String, Object> previewRequest = new LinkedHashMap<>(policy.fields());
-            previewRequest.putAll(Map.of("vhost", vhost, "name", name));
-            return ResponseEntity.ok(
-                    queries.query(ControlPath.of(path, "preview"), previewRequest, PolicyPreview.class));
+            Map<String, Object> draft = new LinkedHashMap<>(policy.fields());
+            draft.putAll(Map.of("vhost", vhost, "name", name));
+            return ResponseEntity.ok(queries.query(ControlPath.of(path, "preview"), draft, PolicyPreview.class));
         }
         return ApiResponses.of(
                 commands.apply(Mutation.put(kind, vhost, name, ControlPath.of(path, vhost, name), policy.fields())));

@@ -40,9 +40,8 @@ record PolicyConfirmation(String policy, List<Integer> counts) {
 
     /** Whether the submitted field confirms the same policy, with effects at least as large as these. */
     boolean isCoveredBy(String submitted) {
-        String[] confirmedCounts = submitted.split("\\.", -1);
+        String[] parts = submitted.split("\\.", -1);
         return submitted.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")
-                && IntStream.range(0, counts.size())
-                        .allMatch(i -> counts.get(i) <= Integer.parseInt(confirmedCounts[i + 1]));
+                && IntStream.range(0, counts.size()).allMatch(i -> counts.get(i) <= Integer.parseInt(parts[i + 1]));
     }
 }

@@ -50,7 +50,7 @@ final class PolicyDeleter {
             String consequence =
                     "Its settings end" + (effects == null ? "" : " for " + Formats.count(effects.applied(), "queue"))
                             + ": " + formatDefinition(policy) + ".";
-            buildConfirmation("Delete", target, consequence, effects, frame).requireConfirmed(fields);
+            confirmation("Delete", target, consequence, effects, frame).requireConfirmed(fields);
         }
         commands.apply(Mutation.delete(target.kind(), target.vhost(), target.name(), target.path()));
         flashSuccess(target, "is deleted", flash);
@@ -74,8 +74,7 @@ final class PolicyDeleter {
                 String consequence = existing == null
                         ? "The policy would apply again."
                         : "The present version would be replaced: " + formatDefinition(existing) + ".";
-                buildConfirmation("Restore", target, consequence, effects, frame)
-                        .requireConfirmed(fields);
+                confirmation("Restore", target, consequence, effects, frame).requireConfirmed(fields);
             }
         }
         commands.apply(Mutation.put(target.kind(), target.vhost(), target.name(), target.path(), version));
@@ -91,19 +90,16 @@ final class PolicyDeleter {
         }
     }
 
-    private static Confirmation buildConfirmation(
-            String verb, Target target, String firstConsequence, @Nullable PolicyPreview effects, PageFrame frame) {
+    private static Confirmation confirmation(
+            String verb, Target target, String summary, @Nullable PolicyPreview effects, PageFrame frame) {
         String title = verb + " " + target.describe() + "?";
         String button = verb + " " + target.kind();
-        String cancelPath = "/" + target.page();
+        String back = "/" + target.page();
         if (effects == null) {
             return Confirmation.of(
-                    title,
-                    firstConsequence + " The node cannot list which mirrors would be dropped.",
-                    button,
-                    cancelPath);
+                    title, summary + " The node cannot list which mirrors would be dropped.", button, back);
         }
-        List<String> consequences = new ArrayList<>(List.of(firstConsequence));
+        List<String> consequences = new ArrayList<>(List.of(summary));
         consequences.add(
                 effects.mirrorsDropped() == 0
                         ? "No mirror would be dropped."
@@ -116,7 +112,7 @@ final class PolicyDeleter {
                 consequences,
                 PreviewPanel.queues(effects, frame.cluster()),
                 button + PreviewPanel.buttonSuffix(effects),
-                cancelPath);
+                back);
     }
 
     private static String formatDefinition(PolicyView policy) {

@@ -102,11 +102,11 @@ public record PolicyForm(
     PolicyForm add(String pairs) {
         Map<String, String> added = new LinkedHashMap<>();
         for (String pair : pairs.split(";", -1)) {
-            int separatorIndex = pair.indexOf('=');
-            if (separatorIndex > 0) {
+            int separator = pair.indexOf('=');
+            if (separator > 0) {
                 added.put(
-                        pair.substring(0, separatorIndex).strip(),
-                        pair.substring(separatorIndex + 1).strip());
+                        pair.substring(0, separator).strip(),
+                        pair.substring(separator + 1).strip());
             }
         }
         boolean isMirroringPreset = added.size() > 1 && added.containsKey(PolicyKeys.HA_MODE);
@@ -148,18 +148,18 @@ public record PolicyForm(
         if (!priority.matches("-?[0-9]{1,9}")) {
             errors.add(new FieldError(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
-        List<DefinitionRow> validatedRows = new ArrayList<>();
+        List<DefinitionRow> validated = new ArrayList<>();
         Map<String, Object> definition = new LinkedHashMap<>();
         for (DefinitionRow row : rows) {
-            validatedRows.add(row.isEmpty() ? row : validateRow(row, definition, errors, validatedRows.size() + 1));
+            validated.add(row.isEmpty() ? row : validateRow(row, definition, errors, validated.size() + 1));
         }
         if (errors.stream().noneMatch(error -> error.field().startsWith("e-v"))) {
             Optional<String> error = isOperator
                     ? PolicyValidation.checkOperatorDefinition(definition)
                     : PolicyValidation.checkDefinition(definition);
-            error.ifPresent(message -> addDefinitionError(message, validatedRows, errors));
+            error.ifPresent(message -> addDefinitionError(message, validated, errors));
         }
-        return new PolicyForm(vhost, name, pattern, applyTo, priority, validatedRows, errors);
+        return new PolicyForm(vhost, name, pattern, applyTo, priority, validated, errors);
     }
 
     /** Returns a copy with an additional error that the cluster reported. */
@@ -207,7 +207,7 @@ public record PolicyForm(
             if (!row.isEmpty()) {
                 try {
                     definition.put(row.key(), row.parseValue());
-                } catch (DefinitionRow.ValueTypeMismatchException e) {
+                } catch (DefinitionRow.TypeMismatchException e) {
                     throw new IllegalStateException("a form with errors has no body", e);
                 }
             }
@@ -230,7 +230,7 @@ public record PolicyForm(
         } else {
             try {
                 definition.put(row.key(), row.parseValue());
-            } catch (DefinitionRow.ValueTypeMismatchException e) {
+            } catch (DefinitionRow.TypeMismatchException e) {
                 message = e.getMessage();
             }
         }
@@ -253,9 +253,9 @@ public record PolicyForm(
             matchingRow = !row.isEmpty() && message.contains(row.value()) ? i + 1 : matchingRow;
         }
         int number = Math.max(matchingRow, 1);
-        String displayMessage = ErrorMessages.inWords(message);
-        rows.set(number - 1, rows.get(number - 1).withError(displayMessage));
-        errors.add(new FieldError("e-v" + number, displayMessage));
+        String text = ErrorMessages.inWords(message);
+        rows.set(number - 1, rows.get(number - 1).withError(text));
+        errors.add(new FieldError("e-v" + number, text));
     }
 
     private PolicyForm withRows(List<DefinitionRow> newRows) {

@@ -55,13 +55,13 @@ class PolicyPages {
     private final BrokerQueries queries;
     private final BrokerCommands commands;
     private final QueueList queueList;
-    private final PolicyDeleter deletion;
+    private final PolicyDeleter deleter;
 
     PolicyPages(BrokerQueries queries, BrokerCommands commands, QueueList queueList) {
         this.queueList = queueList;
         this.queries = queries;
         this.commands = commands;
-        this.deletion = new PolicyDeleter(queries, commands);
+        this.deleter = new PolicyDeleter(queries, commands);
     }
 
     @GetMapping("/" + PATH_PATTERN)
@@ -93,11 +93,11 @@ class PolicyPages {
         PolicyForm form = PolicyForm.of(fields);
         requireAccess(path, frame.user(), form.vhost());
         if (fields.containsKey("delete")) {
-            deletion.delete(target(path, form, fields.getOrDefault("delete", "")), fields, frame, flash);
+            deleter.delete(target(path, form, fields.getOrDefault("delete", "")), fields, frame, flash);
             return "redirect:/" + path;
         }
         if (fields.containsKey("restore")) {
-            deletion.restore(target(path, form, fields.getOrDefault("restore", "")), fields, frame, flash);
+            deleter.restore(target(path, form, fields.getOrDefault("restore", "")), fields, frame, flash);
             return "redirect:/" + path;
         }
         if (fields.containsKey("add")) {
@@ -143,10 +143,10 @@ class PolicyPages {
                 return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
             }
         }
-        PolicyConfirmation requiredConfirmation = PolicyConfirmation.of(form, effects);
-        if (preview.needsConfirmation() && !requiredConfirmation.isCoveredBy(confirmation)) {
+        PolicyConfirmation required = PolicyConfirmation.of(form, effects);
+        if (preview.needsConfirmation() && !required.isCoveredBy(confirmation)) {
             model.addAttribute("confirm", preview.confirmation());
-            model.addAttribute("agreed", requiredConfirmation.encode());
+            model.addAttribute("agreed", required.encode());
             model.addAttribute("isAskedAgain", !confirmation.isEmpty());
             return page(new EditorState(path, form, preview), frame, request, model);
         }
@@ -208,10 +208,10 @@ class PolicyPages {
     }
 
     private PolicyPreview fetchPreview(String path, PolicyForm form) {
-        Map<String, Object> previewRequest = new LinkedHashMap<>(form.body());
-        previewRequest.put("vhost", form.vhost());
-        previewRequest.put("name", form.name());
-        return queries.query(ControlPath.of(path, "preview"), previewRequest, PolicyPreview.class);
+        Map<String, Object> draft = new LinkedHashMap<>(form.body());
+        draft.put("vhost", form.vhost());
+        draft.put("name", form.name());
+        return queries.query(ControlPath.of(path, "preview"), draft, PolicyPreview.class);
     }
 
     private static @Nullable PolicyUsage usageOf(PolicyView policy, List<PolicyUsage> usage) {

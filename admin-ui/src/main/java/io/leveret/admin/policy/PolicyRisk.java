@@ -9,9 +9,9 @@ import java.util.stream.Stream;
  * One type of risk that a policy change poses, apart from moving and dropping replicas.
  *
  * @param sentence the description for the preview
- * @param shortDescription a short form of the description, for the confirmation button
+ * @param buttonText a short form of the description, for the confirmation button
  */
-record PolicyRisk(int count, String sentence, String shortDescription) {
+record PolicyRisk(int count, String sentence, String buttonText) {
 
     /** Returns every type of risk, always in the same order. */
     static List<PolicyRisk> all(PolicyPreview preview) {

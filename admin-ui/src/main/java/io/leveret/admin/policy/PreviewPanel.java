@@ -25,7 +25,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
      * Copying up to this much needs no confirmation. It takes seconds and is lossless, and tutorials expect a first
      * mirroring policy to be saved with one click.
      */
-    private static final long CONFIRMATION_THRESHOLD_BYTES = 100_000_000;
+    private static final long LARGE_COPY_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
         return new PreviewPanel(List.of(), List.of(), List.of(), note, "");
@@ -98,7 +98,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
                                 + " would apply: its name sorts first."
                                 + (tie.applies().equals(name) ? "" : " Give it another priority."))));
         losses(preview).forEach(loss -> pills.add(Pill.of("warn", loss)));
-        shortfalls(preview).forEach(each -> pills.add(Pill.of("warn", each)));
+        shortfalls(preview).forEach(shortfall -> pills.add(Pill.of("warn", shortfall)));
         if (losses(preview).isEmpty() && shortfalls(preview).isEmpty()) {
             pills.add(Pill.of("ok", "No queue loses an in-sync replica during the change"));
         }
@@ -141,9 +141,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
     }
 
     private static String confirmation(PolicyPreview preview) {
-        return isHarmful(preview) || preview.bytesToCopy() > CONFIRMATION_THRESHOLD_BYTES
-                ? "Save" + buttonSuffix(preview)
-                : "";
+        return isHarmful(preview) || preview.bytesToCopy() > LARGE_COPY_BYTES ? "Save" + buttonSuffix(preview) : "";
     }
 
     /** Returns a suffix for a button label, such as ", move 1 leader, drop 2 mirrors". */
@@ -158,7 +156,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         if (preview.mirrorsDropped() > 0) {
             parts.add("drop " + Formats.count(preview.mirrorsDropped(), "mirror"));
         }
-        PolicyRisk.applicable(preview).map(PolicyRisk::shortDescription).forEach(parts::add);
+        PolicyRisk.applicable(preview).map(PolicyRisk::buttonText).forEach(parts::add);
         return parts.isEmpty() ? "" : ", " + String.join(", ", parts);
     }
 }

@@ -49,9 +49,9 @@ final class PolicyExplanation {
     private static Row fromArgument(String key, @Nullable Object argument, @Nullable Object policy) {
         String reason = "";
         if (policy != null) {
-            reason = "the policy asks for " + formatValue(policy) + describe(PolicyPrecedence.ofArgument(key));
+            reason = "the policy asks for " + format(policy) + describe(PolicyPrecedence.ofArgument(key));
         }
-        return new Row(key, formatValue(argument), "queue argument " + ARGUMENT_PREFIX + key, "", reason);
+        return new Row(key, format(argument), "queue argument " + ARGUMENT_PREFIX + key, "", reason);
     }
 
     private static Row fromPolicy(
@@ -64,31 +64,31 @@ final class PolicyExplanation {
         Object policyValue = policy == null ? null : policy.definition().get(key);
         String reason = argument == null
                 ? ""
-                : "the queue's argument asks for " + formatValue(argument) + describe(PolicyPrecedence.ofArgument(key));
+                : "the queue's argument asks for " + format(argument) + describe(PolicyPrecedence.ofArgument(key));
         if (operator != null
                 && operatorValue != null
                 && Json.serialize(operatorValue).equals(Json.serialize(value))) {
             if (policyValue != null && !Json.serialize(policyValue).equals(Json.serialize(value))) {
-                reason = "the policy asks for " + formatValue(policyValue)
-                        + describe(PolicyPrecedence.ofOperatorPolicy(key));
+                reason =
+                        "the policy asks for " + format(policyValue) + describe(PolicyPrecedence.ofOperatorPolicy(key));
             }
             return new Row(
                     key,
-                    formatValue(value),
+                    format(value),
                     "operator policy " + operator.name(),
                     Paths.editPolicy("operator-policies", operator.vhost(), operator.name()),
                     reason);
         }
         if (policy == null) {
-            return new Row(key, formatValue(value), "policy", "", reason);
+            return new Row(key, format(value), "policy", "", reason);
         }
         if (operatorValue != null) {
-            reason = "the operator policy allows " + formatValue(operatorValue)
+            reason = "the operator policy allows " + format(operatorValue)
                     + describe(PolicyPrecedence.ofOperatorPolicy(key));
         }
         return new Row(
                 key,
-                formatValue(value),
+                format(value),
                 "policy " + policy.name(),
                 Paths.editPolicy("policies", policy.vhost(), policy.name()),
                 reason);
@@ -103,7 +103,7 @@ final class PolicyExplanation {
         };
     }
 
-    private static String formatValue(@Nullable Object value) {
+    private static String format(@Nullable Object value) {
         return value instanceof String text ? text : Json.serialize(value);
     }
 }

@@ -72,26 +72,24 @@ class QueueActionPages {
         String action = fields.getOrDefault("do", "");
         String destination = fields.getOrDefault("destination", "");
         String count = fields.getOrDefault("count", "").strip();
-        String refusal =
-                "“Max messages” must be a whole number below a billion. Leave it empty for all ready messages.";
+        String error = "“Max messages” must be a whole number below a billion. Leave it empty for all ready messages.";
         if (count.matches("[0-9]{0,9}")) {
             MoveRequest request = new MoveRequest(
                     action,
                     destination.isEmpty() ? null : destination,
                     count.isEmpty() ? null : Integer.valueOf(count));
             try {
-                String responseBody =
+                String json =
                         commands.apply(QueueMutations.move(in, name, request)).body();
                 return redirect + "&started="
-                        + PercentEncoding.encode(
-                                Json.parse(responseBody).path("id").asString(""));
+                        + PercentEncoding.encode(Json.parse(json).path("id").asString(""));
             } catch (BrokerRefusedException e) {
-                refusal = e.status() == 401
+                error = e.status() == 401
                         ? "This requires read permission on the queue and write permission on amq.default."
                         : FormAction.toSentence(e.error().reason());
             }
         }
-        flash.addFlashAttribute("refused", refusal)
+        flash.addFlashAttribute("refused", error)
                 .addFlashAttribute("tried", action)
                 .addFlashAttribute("destination", destination)
                 .addFlashAttribute("count", count);
@@ -133,9 +131,11 @@ class QueueActionPages {
         return "redirect:" + Paths.queue(in, name);
     }
 
-    private static ControlPath preparePage(String in, String name, PageFrame frame, Model model) {
-        NoAccessException.requireVhostAccess(frame.user(), in);
-        model.addAttribute("vhost", in).addAttribute("name", name).addAttribute("queueLink", Paths.queue(in, name));
-        return QueueMutations.path(in, name);
+    private static ControlPath preparePage(String vhost, String name, PageFrame frame, Model model) {
+        NoAccessException.requireVhostAccess(frame.user(), vhost);
+        model.addAttribute("vhost", vhost)
+                .addAttribute("name", name)
+                .addAttribute("queueLink", Paths.queue(vhost, name));
+        return QueueMutations.path(vhost, name);
     }
 }

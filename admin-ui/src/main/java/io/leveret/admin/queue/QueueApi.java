@@ -64,7 +64,7 @@ class QueueApi {
     @GetMapping("/queues/" + DETAILED)
     Object detailed(HttpServletRequest request, SignedInUser user) {
         boolean isVhost = user.maySee(DETAILED)
-                && queries.find(ControlPath.of("vhosts", DETAILED).withoutStatistics(), VhostView.class)
+                && queries.find(ControlPath.of("vhosts", DETAILED).withoutStats(), VhostView.class)
                         .isPresent();
         return isVhost ? queues(DETAILED, request) : queues(request, user);
     }
@@ -161,9 +161,9 @@ class QueueApi {
     }
 
     private static ControlPath listPath(HttpServletRequest request, ControlPath path) {
-        boolean omitStatistics =
+        boolean omitStats =
                 QueueWithoutStatistics.isRequested(request) && !QueueWithoutStatistics.includesTotals(request);
-        return omitStatistics ? path.withoutStatistics() : path;
+        return omitStats ? path.withoutStats() : path;
     }
 
     private Object list(ControlPath basePath, Predicate<String> vhostFilter, HttpServletRequest request) {

@@ -45,13 +45,13 @@ final class QueueMutations {
                 message);
     }
 
-    static Mutation fetch(String vhost, String name, FetchRequest request) {
+    static Mutation fetch(String vhost, String name, FetchRequest body) {
         return Mutation.action(
                 "get messages from",
                 subject(vhost, name),
                 "POST",
                 path(vhost, name).plus("get"),
-                request);
+                body);
     }
 
     static Mutation move(String vhost, String name, MoveRequest request) {

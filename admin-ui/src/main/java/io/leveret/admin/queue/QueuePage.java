@@ -119,8 +119,8 @@ class QueuePage {
         model.addAttribute(
                 "copies",
                 row.copies().stream()
-                        .map(replica -> new ReplicaRow(
-                                replica, row.safety().messagesOn().contains(replica.node())))
+                        .map(badge ->
+                                new ReplicaRow(badge, row.safety().messagesOn().contains(badge.node())))
                         .toList());
         model.addAttribute(
                 "effective",
@@ -166,13 +166,12 @@ class QueuePage {
 
     private void fetch(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String count = fields.getOrDefault("count", "1");
-        int fetchCount =
-                count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(MAX_FETCH_COUNT, Integer.parseInt(count))) : 1;
+        int limit = count.matches("[0-9]{1,6}") ? Math.max(1, Math.min(MAX_FETCH_COUNT, Integer.parseInt(count))) : 1;
         String mode = fields.getOrDefault("ackmode", "ack_requeue_true");
-        FetchRequest request = new FetchRequest(
-                fetchCount, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.MAX_PAYLOAD_BYTES);
+        FetchRequest request =
+                new FetchRequest(limit, mode, fields.getOrDefault("encoding", "auto"), FetchedRow.MAX_PAYLOAD_BYTES);
         if (!mode.endsWith("_requeue_true")) {
-            removalConfirmation(vhost, name, mode, fetchCount).requireConfirmed(fields);
+            removalConfirmation(vhost, name, mode, limit).requireConfirmed(fields);
         }
         CommandResponse response = commands.apply(QueueMutations.fetch(vhost, name, request));
         List<FetchedRow> messages = FetchedRow.parseAll(response.body());

@@ -88,7 +88,7 @@ class QueuePages {
         List<QueueSafety> groups = frame.assessSafety(queueList.groups());
         PageQuery query = PageQuery.of(request);
         TableList<ListedQueue> page = ListedQueue.page(
-                groups, group -> matchesQuickFilter(group, query.parameters()), order(query.value("sort")), request);
+                groups, group -> matches(group, query.parameters()), order(query.value("sort")), request);
         List<QueueRow> rows = queueList
                 .rows(page.rows().stream().map(ListedQueue::key).toList())
                 .stream()
@@ -145,26 +145,26 @@ class QueuePages {
     private static List<QuickFilter> quickFilters(
             List<QueueSafety> groups, ClusterState cluster, HttpServletRequest request) {
         List<QuickFilter> filters = new ArrayList<>();
-        String currentQuery = PageQuery.toQueryString(PageQuery.of(request).without("sort dir page page_size"));
+        String current = PageQuery.toQueryString(PageQuery.of(request).without("sort dir page page_size"));
         filters.add(new QuickFilter(
                 Pill.of(
                         "",
                         "All "
                                 + Formats.number(groups.stream()
-                                        .filter(group -> matchesQuickFilter(group, Map.of()))
+                                        .filter(group -> matches(group, Map.of()))
                                         .mapToLong(QueueSafety::count)
                                         .sum())),
                 "?",
-                currentQuery.isEmpty()));
+                current.isEmpty()));
         for (Verdict verdict : Verdict.values()) {
             if (!verdict.isFine()) {
                 Pill pill = Verdicts.pill(verdict);
-                addQuickFilter(filters, currentQuery, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
+                addFilter(filters, current, groups, pill.kind(), pill.text(), "safety=" + verdict.word());
             }
         }
-        addQuickFilter(filters, currentQuery, groups, "busy", "Syncing", "mirror=syncing");
-        addQuickFilter(filters, currentQuery, groups, "bad", "Mirror down", "mirror=down");
-        addQuickFilter(filters, currentQuery, groups, "", "Internal", "kind=internal");
+        addFilter(filters, current, groups, "busy", "Syncing", "mirror=syncing");
+        addFilter(filters, current, groups, "bad", "Mirror down", "mirror=down");
+        addFilter(filters, current, groups, "", "Internal", "kind=internal");
         Map<String, Long> leaders = new TreeMap<>();
         for (QueueSafety group : groups) {
             String leader = String.valueOf(group.queue().leader());
@@ -175,29 +175,29 @@ class QueuePages {
         leaders.forEach((node, count) -> filters.add(new QuickFilter(
                 new Pill("leader", cluster.shortName(node) + " leads " + Formats.number(count), node),
                 "?leader=" + PercentEncoding.encode(node),
-                currentQuery.equals("leader=" + PercentEncoding.encode(node)))));
+                current.equals("leader=" + PercentEncoding.encode(node)))));
         return filters;
     }
 
-    private static void addQuickFilter(
+    private static void addFilter(
             List<QuickFilter> filters,
-            String currentQuery,
+            String current,
             List<QueueSafety> groups,
             String kind,
             String text,
             String query) {
         String[] pair = query.split("=", -1);
         long count = groups.stream()
-                .filter(group -> matchesQuickFilter(group, Map.of(pair[0], pair[1])))
+                .filter(group -> matches(group, Map.of(pair[0], pair[1])))
                 .mapToLong(QueueSafety::count)
                 .sum();
-        if (count > 0 || currentQuery.equals(query)) {
+        if (count > 0 || current.equals(query)) {
             filters.add(new QuickFilter(
-                    Pill.of(kind, text + " " + Formats.number(count)), "?" + query, currentQuery.equals(query)));
+                    Pill.of(kind, text + " " + Formats.number(count)), "?" + query, current.equals(query)));
         }
     }
 
-    private static boolean matchesQuickFilter(QueueSafety group, Map<String, String> parameters) {
+    private static boolean matches(QueueSafety group, Map<String, String> parameters) {
         // Internal queues hold messages too, so filters on replication include them.
         if (Stream.of("safety", "reason", "leader", "mirror").noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
@@ -208,7 +208,8 @@ class QueuePages {
         }
         String reason = parameters.get("reason");
         if (reason != null
-                && group.reasons().stream().noneMatch(each -> each.name().equalsIgnoreCase(reason))) {
+                && group.reasons().stream()
+                        .noneMatch(candidate -> candidate.name().equalsIgnoreCase(reason))) {
             return false;
         }
         String leader = parameters.get("leader");

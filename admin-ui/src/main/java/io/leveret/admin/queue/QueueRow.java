@@ -163,11 +163,11 @@ public record QueueRow(QueueSafety safety, Clock clock) {
 
     /** Describes the missing messages of an incomplete queue if a worse verdict would hide them. Otherwise empty. */
     public String absentMessages() {
-        SafetyReason awayReason = SafetyReason.MESSAGES_AWAY;
-        return safety.reason() == awayReason || !safety.reasons().contains(awayReason)
+        SafetyReason missing = SafetyReason.MESSAGES_AWAY;
+        return safety.reason() == missing || !safety.reasons().contains(missing)
                 ? ""
-                : "It also has " + Verdicts.finding(awayReason, List.of(safety)) + ". "
-                        + Advice.of(awayReason, List.of(safety));
+                : "It also has " + Verdicts.finding(missing, List.of(safety)) + ". "
+                        + Advice.of(missing, List.of(safety));
     }
 
     public Pill state() {

@@ -26,7 +26,7 @@ class QuorumApi {
     @GetMapping("/queues/quorum/{vhost}/{name}/status")
     ResponseEntity<Object> status(@PathVariable String vhost, @PathVariable String name) {
         QueueView queue = ApiException.orNotFound(
-                queries.find(QueueMutations.path(vhost, name).withoutStatistics(), QueueView.class));
+                queries.find(QueueMutations.path(vhost, name).withoutStats(), QueueView.class));
         ReplicationView replication = queue.replication();
         if (replication == null || !QueueType.of(queue.type()).replicatesByMajority()) {
             return ResponseEntity.status(503).body(Map.of("status", "failed", "reason", "classic_queue_not_supported"));

@@ -22,7 +22,7 @@ public final class Advice {
     public static String of(SafetyReason reason, List<QueueSafety> queues) {
         QueueSafety first = queues.get(0);
         if (reason == SafetyReason.MESSAGES_AWAY) {
-            return keepDisksAdvice(nodesWithMissingMessages(queues));
+            return diskAdvice(nodesWithMissingMessages(queues));
         }
         return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
     }
@@ -38,7 +38,7 @@ public final class Advice {
 
     private static String of(QueueSafety safety, SafetyReason reason) {
         ReplicaView leader = safety.leader();
-        String generalAdvice = of(reason, safety.cluster());
+        String fallback = of(reason, safety.cluster());
         return switch (reason) {
             case NO_LEADER ->
                 leader != null && Set.of(Effect.FAILS_OVER, Effect.NACKS).contains(safety.effectOfLosing(leader.node()))
@@ -47,46 +47,44 @@ public final class Advice {
                                 .filter(node -> node.equals(safety.queue().leader()))
                                 .findFirst()
                                 .map(node -> "Start " + node + ".")
-                                .orElse(generalAdvice);
+                                .orElse(fallback);
             case LEADER_BROKEN ->
-                leader == null || leader.reason() == null ? generalAdvice : "Its node says: " + leader.reason() + ".";
+                leader == null || leader.reason() == null ? fallback : "Its node says: " + leader.reason() + ".";
             case NO_POLICY ->
                 safety.queue().policy() == null
                         ? "No policy matches. Mirror it with a policy."
                         : "Policy " + safety.queue().policy() + " does not mirror it. Add ha-mode there.";
-            case MESSAGES_AWAY -> keepDisksAdvice(safety.messagesOn());
+            case MESSAGES_AWAY -> diskAdvice(safety.messagesOn());
             case MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> mirrorAdvice(safety);
-            default -> generalAdvice;
+            default -> fallback;
         };
     }
 
     /** Returns the general advice for a reason, independent of any particular queue. */
     public static String of(SafetyReason reason, ClusterState cluster) {
         return switch (reason) {
-            case NO_LEADER -> recoverNodesAdvice(cluster, "Wait for the nodes that have just started.");
+            case NO_LEADER -> nodeAdvice(cluster, "Wait for the nodes that have just started.");
             case LEADER_BROKEN -> "Read the cause in the log of the leader’s node.";
-            case NO_MAJORITY, LEADER_PAUSED -> recoverNodesAdvice(cluster, "Check the network between the nodes.");
+            case NO_MAJORITY, LEADER_PAUSED -> nodeAdvice(cluster, "Check the network between the nodes.");
             case TOO_FEW_IN_SYNC, NO_SPARE_COPY ->
-                recoverNodesAdvice(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
+                nodeAdvice(cluster, "Synchronise or add mirrors, or lower ha-min-in-sync.");
             case ALARM ->
                 "Free memory or disk space on " + String.join(" and ", cluster.alarmed()) + ", or raise the limit.";
-            case MESSAGES_AWAY -> keepDisksAdvice(cluster.down());
-            case MIRRORS_AWAY -> recoverNodesAdvice(cluster, "Read the cause in the log of the mirror’s node.");
+            case MESSAGES_AWAY -> diskAdvice(cluster.down());
+            case MIRRORS_AWAY -> nodeAdvice(cluster, "Read the cause in the log of the mirror’s node.");
             case NOT_SYNCHRONISED -> "Synchronise them, or set ha-sync-mode to automatic.";
             case SYNCING -> "Stop no node until the mirrors are in sync.";
-            case LEADER_UNREACHABLE, LINK_BROKEN -> repairLinksAdvice(cluster);
-            case MIRROR_SILENT, NODE_SILENT ->
-                recoverNodesAdvice(cluster, "Wait until the cluster records the node as down.");
+            case LEADER_UNREACHABLE, LINK_BROKEN -> linkAdvice(cluster);
+            case MIRROR_SILENT, NODE_SILENT -> nodeAdvice(cluster, "Wait until the cluster records the node as down.");
             case NOT_REPORTED -> "Finish the upgrade of the nodes.";
-            case NO_SPARE_NODE -> recoverNodesAdvice(cluster, "Add a third node or a witness.");
+            case NO_SPARE_NODE -> nodeAdvice(cluster, "Add a third node or a witness.");
             case ONE_ZONE ->
-                recoverNodesAdvice(
+                nodeAdvice(
                         cluster,
                         "Synchronise a mirror in another zone. If there is none, add a node there, or change the policy.");
             case MAJORITY_IN_ZONE ->
-                recoverNodesAdvice(
-                        cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
-            case QUORUM_IN_ZONE -> recoverNodesAdvice(cluster, "Synchronise or add mirrors in further zones.");
+                nodeAdvice(cluster, "Spread the nodes evenly over three zones. The third may have only a witness.");
+            case QUORUM_IN_ZONE -> nodeAdvice(cluster, "Synchronise or add mirrors in further zones.");
             case NO_POLICY ->
                 "Mirror them with a policy that has ha-mode. If a queue has a policy, add it there: only one applies.";
             case NO_MIRROR -> "Ask for at least two replicas, on running nodes.";
@@ -96,19 +94,19 @@ public final class Advice {
     }
 
     /** Returns the advice for absent nodes that may have messages which the leader lacks. */
-    private static String keepDisksAdvice(Collection<String> nodes) {
+    private static String diskAdvice(Collection<String> nodes) {
         return "Start " + String.join(" and ", nodes)
                 + (nodes.size() == 1 ? ", and keep its disk." : ", and keep their disks.");
     }
 
-    private static String repairLinksAdvice(ClusterState cluster) {
+    private static String linkAdvice(ClusterState cluster) {
         String pairs = cluster.brokenLinks().stream()
                 .map(link -> link.node() + " and " + link.peer())
                 .collect(Collectors.joining(", and between "));
         return "Repair the network between " + (pairs.isEmpty() ? "the nodes" : pairs) + ".";
     }
 
-    private static String recoverNodesAdvice(ClusterState cluster, String fallback) {
+    private static String nodeAdvice(ClusterState cluster, String fallback) {
         if (!cluster.down().isEmpty()) {
             return "Start " + String.join(" and ", cluster.down()) + ".";
         }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Aggregates the per-queue forecasts for the loss of one running node, assuming that the others keep the majority.
  *
  * @param leads number of queues that the node leads, excluding temporary ones
- * @param messagesAbsent number of messages that the incomplete queues would lack; null if unknown for any of them
+ * @param missingMessages number of messages that the incomplete queues would lack; null if unknown for any of them
  */
 public record NodeLoss(
         String node,
         int leads,
         Map<Effect, Integer> counts,
-        @Nullable Long messagesAbsent) {
+        @Nullable Long missingMessages) {
 
     public static NodeLoss of(String node, List<QueueSafety> queues) {
         Map<Effect, Integer> counts = queues.stream()

@@ -29,7 +29,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     static final String NODE_PAUSED = "node paused";
 
     /** Reasons that invalidate the forecasts, which assume that a majority survives. */
-    private static final Set<SafetyReason> REASONS_WITHOUT_FORECAST = Set.of(
+    private static final Set<SafetyReason> NO_FORECAST_REASONS = Set.of(
             SafetyReason.NO_SPARE_NODE,
             SafetyReason.LINK_BROKEN,
             SafetyReason.LEADER_UNREACHABLE,
@@ -43,12 +43,12 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     /** Assesses all queues of a group together. */
     public static QueueSafety of(QueueGroup group, ClusterState cluster) {
         QueueView queue = group.example();
-        List<ReplicaView> reportedReplicas = reportedReplicas(queue);
+        List<ReplicaView> reported = reportedReplicas(queue);
         return new QueueSafety(
                 queue,
                 cluster.isHealthy()
-                        ? reportedReplicas
-                        : reportedReplicas.stream()
+                        ? reported
+                        : reported.stream()
                                 .map(replica -> withObservedState(replica, cluster))
                                 .toList(),
                 cluster,
@@ -68,10 +68,10 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     private static ReplicaView withObservedState(ReplicaView replica, ClusterState cluster) {
         String node = replica.node();
         if (cluster.down().contains(node)) {
-            ClusterState.Absence absence = cluster.absence(node);
-            Long since = absence == null || absence.led() == null
+            ClusterState.Outage outage = cluster.outage(node);
+            Long since = outage == null || outage.leaderCount() == null
                     ? null
-                    : absence.noticed().toEpochMilli();
+                    : outage.noticedAt().toEpochMilli();
             return new ReplicaView(node, replica.role(), ReplicaView.State.DOWN, false, false, null, null, since, null);
         }
         if (cluster.paused().contains(node) || !cluster.hasMajority()) {
@@ -120,7 +120,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
         return reportedSafety() != null
                 && !hasUnresponsiveReplica()
                 && cluster.brokenLinks().isEmpty()
-                && !REASONS_WITHOUT_FORECAST.contains(reason())
+                && !NO_FORECAST_REASONS.contains(reason())
                 && reportedReplicas(queue).stream()
                         .allMatch(
                                 replica -> replica.isRunning() || cluster.down().contains(replica.node()));
@@ -147,7 +147,7 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     }
 
     /** Returns the approximate number of messages that an incomplete queue lacks, or null if unknown. */
-    public @Nullable Long messagesAbsent() {
+    public @Nullable Long missingMessages() {
         ReplicaView leader = leader();
         return leader == null ? null : leader.behind();
     }

@@ -21,13 +21,12 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
             case ReplicaView.State.LEADER -> new ReplicaBadge(replica, node, "leader", "leader");
             case ReplicaView.State.IN_SYNC -> new ReplicaBadge(replica, node, "ok", "in sync");
             case ReplicaView.State.SYNCING ->
-                new ReplicaBadge(replica, node, "busy", "syncing" + formatProgress(replica, " "));
+                new ReplicaBadge(replica, node, "busy", "syncing" + progress(replica, " "));
             case ReplicaView.State.PAUSED ->
-                new ReplicaBadge(replica, node, "busy", "paused" + formatProgress(replica, " at "));
-            case ReplicaView.State.LAGGING -> new ReplicaBadge(replica, node, "warn", "lagging" + formatLag(replica));
+                new ReplicaBadge(replica, node, "busy", "paused" + progress(replica, " at "));
+            case ReplicaView.State.LAGGING -> new ReplicaBadge(replica, node, "warn", "lagging" + lag(replica));
             case ReplicaView.State.NOT_SYNCHRONISED -> new ReplicaBadge(replica, node, "warn", "not synchronised");
-            case ReplicaView.State.DOWN ->
-                new ReplicaBadge(replica, node, "bad", "down" + formatDowntime(replica, clock));
+            case ReplicaView.State.DOWN -> new ReplicaBadge(replica, node, "bad", "down" + downtime(replica, clock));
             case ReplicaView.State.BROKEN -> new ReplicaBadge(replica, node, "bad", "broken");
             case QueueSafety.NODE_PAUSED -> new ReplicaBadge(replica, node, "bad", "paused");
             default -> new ReplicaBadge(replica, node, "", replica.state());
@@ -51,18 +50,18 @@ public record ReplicaBadge(ReplicaView replica, String shortNode, String kind, S
         return replica.node() + ": " + words + (reason == null ? "" : ", " + reason);
     }
 
-    private static String formatProgress(ReplicaView replica, String prefix) {
+    private static String progress(ReplicaView replica, String prefix) {
         ReplicaView.SyncView sync = replica.sync();
         return sync == null || sync.messagesTotal() == 0
                 ? ""
                 : prefix + sync.messagesDone() * 100 / sync.messagesTotal() + " %";
     }
 
-    private static String formatLag(ReplicaView replica) {
+    private static String lag(ReplicaView replica) {
         return replica.behind() == null ? "" : String.format(Locale.ROOT, " %,d", replica.behind());
     }
 
-    private static String formatDowntime(ReplicaView replica, Clock clock) {
+    private static String downtime(ReplicaView replica, Clock clock) {
         Long since = replica.downSince();
         if (since == null) {
             return "";

@@ -64,9 +64,9 @@ public class ExternalLoginManager {
                     + " monitoring, administrator. They come from the backend " + external.backend()
                     + ": see 'leveretctl explain_login'.");
         }
-        ExternalLogin loginWithoutTokens = new ExternalLogin(
+        ExternalLogin login = new ExternalLogin(
                 SignedInUser.identity(user.name(), external), external.ticket(), user.stamp(), untilMillis, null);
-        return fitToCookies(loginWithoutTokens, tokens, renewAt(external.expiresAt()), user.name());
+        return fitToCookies(login, tokens, renewAt(external.expiresAt()), user.name());
     }
 
     /** Returns the login with as many of the tokens as fit in the cookies. */
@@ -78,7 +78,7 @@ public class ExternalLoginManager {
                         login.withSso(new ExternalLogin.Sso(tokens.refreshToken(), null, renewAt)),
                         login.withSso(new ExternalLogin.Sso(null, null, renewAt)));
         return candidates.stream()
-                .filter(each -> store.length(each) <= EncryptedCookie.MAX_CHARS)
+                .filter(candidate -> store.length(candidate) <= EncryptedCookie.MAX_CHARS)
                 .findFirst()
                 .orElseThrow(() -> new LoginFailedException("The login of " + user + " takes "
                         + store.length(login) + " characters in cookies, and the limit is " + EncryptedCookie.MAX_CHARS
@@ -100,9 +100,9 @@ public class ExternalLoginManager {
     public boolean logIn(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
         Optional<ExternalLogin> login =
                 authenticate(LoginKind.TOKEN, tokens.accessToken(), request).map(user -> createLogin(user, tokens));
-        login.ifPresent(each -> {
+        login.ifPresent(newLogin -> {
             LoginCookie.clear(request, response);
-            store.save(each, request, response);
+            store.save(newLogin, request, response);
         });
         return login.isPresent();
     }
@@ -116,23 +116,21 @@ public class ExternalLoginManager {
      */
     public Optional<AuthenticatedUser> currentUser(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
-        Optional<Tokens> renewedTokens;
+        Optional<Tokens> tokens;
         try {
-            renewedTokens = renewIfDue(login, request);
+            tokens = renewIfDue(login, request);
         } catch (ProviderException e) {
-            return Optional.of(authenticateWithTicket(login, request).orElseThrow(() -> e));
+            return Optional.of(verifyTicket(login, request).orElseThrow(() -> e));
         }
-        return renewedTokens.isPresent()
-                ? authenticateWithTokens(renewedTokens.get(), login, request, response)
-                : authenticateWithTicket(login, request);
+        return tokens.isPresent() ? verifyTokens(tokens.get(), login, request, response) : verifyTicket(login, request);
     }
 
-    private Optional<AuthenticatedUser> authenticateWithTicket(ExternalLogin login, HttpServletRequest request) {
+    private Optional<AuthenticatedUser> verifyTicket(ExternalLogin login, HttpServletRequest request) {
         return authenticate(LoginKind.TICKET, login.ticket(), request)
                 .filter(user -> user.stamp().equals(login.stamp()));
     }
 
-    private Optional<AuthenticatedUser> authenticateWithTokens(
+    private Optional<AuthenticatedUser> verifyTokens(
             Tokens tokens, ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {
         Optional<AuthenticatedUser> user;
         try {
@@ -148,7 +146,7 @@ public class ExternalLoginManager {
             throw e;
         }
         try {
-            user.ifPresent(each -> store.save(createLogin(each, tokens, login.untilMillis()), request, response));
+            user.ifPresent(renewed -> store.save(createLogin(renewed, tokens, login.untilMillis()), request, response));
             return user;
         } catch (LoginFailedException e) {
             // The next login attempt fails for the same reason, and displays it.

@@ -19,11 +19,11 @@ final class LargeFormFilter extends OncePerRequestFilter {
     /** The assumed size of a form of unknown length: {@code max-request-size} in application.yaml. */
     private static final long MAX_BYTES = 41 << 20;
 
-    private final RequestBodyLimiter bodyLimiter;
+    private final RequestBodyLimiter limiter;
     private final RememberMeServices loginCookie;
 
-    LargeFormFilter(RequestBodyLimiter bodyLimiter, RememberMeServices loginCookie) {
-        this.bodyLimiter = bodyLimiter;
+    LargeFormFilter(RequestBodyLimiter limiter, RememberMeServices loginCookie) {
+        this.limiter = limiter;
         this.loginCookie = loginCookie;
     }
 
@@ -31,7 +31,7 @@ final class LargeFormFilter extends OncePerRequestFilter {
     protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws ServletException, IOException {
         boolean isChunked = request.getHeader(HttpHeaders.TRANSFER_ENCODING) != null;
-        long bytes = isChunked ? Math.min(MAX_BYTES, bodyLimiter.maxBodyBytes()) : request.getContentLengthLong();
+        long bytes = isChunked ? Math.min(MAX_BYTES, limiter.maxBodyBytes()) : request.getContentLengthLong();
         if (bytes > RequestBodyLimiter.SMALL_BODY_BYTES && !isLoggedIn(request, response)) {
             refuse(
                     response,
@@ -40,7 +40,7 @@ final class LargeFormFilter extends OncePerRequestFilter {
                             + " bytes. Log in, and send it again");
             return;
         }
-        try (RequestBodyLimiter.Reservation reservation = bodyLimiter.newReservation()) {
+        try (RequestBodyLimiter.Reservation reservation = limiter.newReservation()) {
             try {
                 reservation.reserve(bytes);
             } catch (RequestBodyLimiter.RefusedException e) {

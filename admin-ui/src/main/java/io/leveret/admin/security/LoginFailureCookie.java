@@ -21,14 +21,13 @@ public class LoginFailureCookie {
     private final EncryptedCookie<String> cookie;
     private final Clock clock;
 
-    LoginFailureCookie(ClusterSettings clusterSettings, Clock clock) {
-        this.cookie = new EncryptedCookie<>("leveret-failure", String.class, clusterSettings.sharedSecret(), clock);
+    LoginFailureCookie(ClusterSettings cluster, Clock clock) {
+        this.cookie = new EncryptedCookie<>("leveret-failure", String.class, cluster.sharedSecret(), clock);
         this.clock = clock;
     }
 
     /** Redirects to the login page, which displays the message. */
-    public void redirectWithError(String message, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
+    public void redirect(String message, HttpServletRequest request, HttpServletResponse response) throws IOException {
         String truncated = message.length() > MAX_CHARS ? message.substring(0, MAX_CHARS) + "…" : message;
         cookie.write(truncated, clock.millis() + VALIDITY.toMillis(), request, response);
         response.sendRedirect(request.getContextPath() + "/login?error=reason");

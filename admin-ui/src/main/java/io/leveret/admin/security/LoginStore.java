@@ -21,8 +21,8 @@ import org.springframework.stereotype.Component;
 class LoginStore extends HttpSessionSecurityContextRepository {
     private final EncryptedCookie<ExternalLogin> cookie;
 
-    LoginStore(ClusterSettings clusterSettings, Clock clock) {
-        cookie = new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, clusterSettings.sharedSecret(), clock);
+    LoginStore(ClusterSettings cluster, Clock clock) {
+        cookie = new EncryptedCookie<>("leveret-ticket", ExternalLogin.class, cluster.sharedSecret(), clock);
     }
 
     private record LoadedContext(SecurityContext context) implements DeferredSecurityContext {

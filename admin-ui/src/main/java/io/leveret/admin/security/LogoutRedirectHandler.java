@@ -26,12 +26,9 @@ class LogoutRedirectHandler implements LogoutSuccessHandler {
     }
 
     @Override
-    public void onLogoutSuccess(
-            HttpServletRequest request, HttpServletResponse response, @Nullable Authentication authentication)
+    public void onLogoutSuccess(HttpServletRequest request, HttpServletResponse response, @Nullable Authentication auth)
             throws IOException {
-        ExternalLogin.Sso sso = authentication != null && authentication.getPrincipal() instanceof ExternalLogin login
-                ? login.sso()
-                : null;
+        ExternalLogin.Sso sso = auth != null && auth.getPrincipal() instanceof ExternalLogin login ? login.sso() : null;
         try {
             Optional<String> url = sso == null || settings.sso() == null
                     ? Optional.empty()

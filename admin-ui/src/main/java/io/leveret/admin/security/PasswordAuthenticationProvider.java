@@ -32,27 +32,24 @@ class PasswordAuthenticationProvider implements AuthenticationProvider {
     }
 
     @Override
-    public Authentication authenticate(Authentication authentication) {
+    public Authentication authenticate(Authentication auth) {
         if (!settings.hasPasswordForm()) {
             throw new LoginFailedException("Logins with a password are disabled.");
         }
-        AuthenticatedUser authenticatedUser = verifyPassword(authentication);
-        if (authenticatedUser.external() != null) {
-            return LoginStore.authentication(externalLogins.createLogin(authenticatedUser, null));
+        AuthenticatedUser verified = verifyPassword(auth);
+        if (verified.external() != null) {
+            return LoginStore.authentication(externalLogins.createLogin(verified, null));
         }
-        SignedInUser user = SignedInUser.of(authenticatedUser, queries);
+        SignedInUser user = SignedInUser.of(verified, queries);
         if (!user.has(Tag.MANAGEMENT)) {
             throw new InsufficientAuthenticationException("The user has no tag for the management UI.");
         }
         return UsernamePasswordAuthenticationToken.authenticated(user, null, List.of());
     }
 
-    private AuthenticatedUser verifyPassword(Authentication authentication) {
-        String peer = authentication.getDetails() instanceof WebAuthenticationDetails details
-                ? details.getRemoteAddress()
-                : "";
-        Credentials credentials =
-                new Credentials(authentication.getName(), String.valueOf(authentication.getCredentials()), peer);
+    private AuthenticatedUser verifyPassword(Authentication auth) {
+        String peer = auth.getDetails() instanceof WebAuthenticationDetails details ? details.getRemoteAddress() : "";
+        Credentials credentials = new Credentials(auth.getName(), String.valueOf(auth.getCredentials()), peer);
         try {
             return queries.authenticate(LoginKind.PASSWORD, credentials)
                     .orElseThrow(() -> new BadCredentialsException("The user name or the password is wrong."));

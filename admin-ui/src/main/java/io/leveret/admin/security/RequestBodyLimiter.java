@@ -18,7 +18,7 @@ public final class RequestBodyLimiter {
      */
     private static final int COPY_FACTOR = 8;
     /** Ratio of parsed size to text size for JSON that consists of many small values. */
-    private static final int PARSE_EXPANSION_FACTOR = 30;
+    private static final int PARSE_FACTOR = 30;
     /** Upper bound for the parsed values, whose number per body is limited. */
     private static final long MAX_PARSED_BYTES = 100 << 20;
 
@@ -81,17 +81,17 @@ public final class RequestBodyLimiter {
                                 + " MiB, and this one has " + (heapBytes >> 20)
                                 + ". Send it in parts, or raise -Xmx in LEVERET_ADMIN_JAVA_OPTS");
             }
-            int requiredKib = (int) Math.min(
-                    totalKib, (bytes * COPY_FACTOR + Math.min(bytes * PARSE_EXPANSION_FACTOR, MAX_PARSED_BYTES)) / KIB);
-            if (!acquire(requiredKib)) {
+            int kib = (int)
+                    Math.min(totalKib, (bytes * COPY_FACTOR + Math.min(bytes * PARSE_FACTOR, MAX_PARSED_BYTES)) / KIB);
+            if (!acquire(kib)) {
                 throw new RefusedException(503, "too many large requests are in progress. Try again later");
             }
-            reservedKib = requiredKib;
+            reservedKib = kib;
         }
 
-        private boolean acquire(int requiredKib) {
+        private boolean acquire(int kib) {
             try {
-                return freeKib.tryAcquire(requiredKib, acquireTimeout.toNanos(), TimeUnit.NANOSECONDS);
+                return freeKib.tryAcquire(kib, acquireTimeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;

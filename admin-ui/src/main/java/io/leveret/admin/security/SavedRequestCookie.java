@@ -15,7 +15,7 @@ import org.springframework.security.web.util.matcher.MediaTypeRequestMatcher;
 /** Saves the requested URL in a cookie, so that the browser can be redirected to it after login. */
 public final class SavedRequestCookie {
     /** Longer URLs would not fit in a cookie. */
-    private static final int MAX_URL = 2_000;
+    private static final int MAX_URL_CHARS = 2_000;
 
     /**
      * Matches scheme, host and all following slashes, because a path that starts with two would lead to another host.
@@ -32,7 +32,7 @@ public final class SavedRequestCookie {
         htmlMatcher.setIgnoredMediaTypes(Set.of(MediaType.ALL));
         cache.setRequestMatcher(request -> request.getMethod().equals("GET")
                 && htmlMatcher.matches(request)
-                && UrlUtils.buildFullRequestUrl(request).length() <= MAX_URL);
+                && UrlUtils.buildFullRequestUrl(request).length() <= MAX_URL_CHARS);
         return cache;
     }
 

@@ -35,8 +35,7 @@ import org.springframework.security.web.firewall.StrictHttpFirewall;
 @Configuration(proxyBeanMethods = false)
 class SecurityConfig {
     /** Forbids inline scripts and styles, content from other sites, and framing. */
-    static final String CONTENT_POLICY =
-            "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
+    static final String CSP_HEADER = "default-src 'self'; frame-ancestors 'none'; form-action 'self'; base-uri 'none'";
 
     private static final int MAX_SESSIONS = 10_000;
     private static final Duration BODY_MEMORY_TIMEOUT = Duration.ofSeconds(10);
@@ -101,9 +100,9 @@ class SecurityConfig {
                                 (request, response, error) -> onLoginFailure(request, response, error, failures)))
                 .rememberMe(login -> login.rememberMeServices(loginCookie))
                 .csrf(SecurityConfig::storeCsrfTokenInCookie)
-                .logout(logoutConfigurer -> logoutConfigurer.logoutSuccessHandler(logoutHandler))
+                .logout(logout -> logout.logoutSuccessHandler(logoutHandler))
                 .headers(SecurityConfig::configureHsts)
-                .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CONTENT_POLICY)));
+                .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(CSP_HEADER)));
         return http.build();
     }
 
@@ -120,7 +119,7 @@ class SecurityConfig {
             LoginFailureCookie failures)
             throws IOException {
         if (error instanceof LoginFailedException) {
-            failures.redirectWithError(String.valueOf(error.getMessage()), request, response);
+            failures.redirect(String.valueOf(error.getMessage()), request, response);
             return;
         }
         boolean lacksTag = error instanceof InsufficientAuthenticationException;

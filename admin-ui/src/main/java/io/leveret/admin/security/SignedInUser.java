@@ -14,7 +14,7 @@ import org.springframework.security.core.AuthenticatedPrincipal;
  * @param vhosts the vhosts in which the user has a permission
  * @param stamp changes whenever the user's password or tags change
  * @param external null for an internal user. Only internal users are stored in a session.
- * @param hasNamesake whether a different, internal user has the same name
+ * @param hasNameClash whether a different, internal user has the same name
  */
 public record SignedInUser(
         String name,
@@ -22,20 +22,25 @@ public record SignedInUser(
         List<String> vhosts,
         String stamp,
         AuthenticatedUser.@Nullable External external,
-        boolean hasNamesake)
+        boolean hasNameClash)
         implements AuthenticatedPrincipal, Serializable {
     private static final String INTERNAL = "internal";
 
     /** @param queries used to look for an internal user of the same name, where that affects access */
     public static SignedInUser of(AuthenticatedUser user, BrokerQueries queries) {
         AuthenticatedUser.External external = user.external();
-        boolean hasNamesake = external != null
+        boolean hasNameClash = external != null
                 && !external.backend().contains(INTERNAL)
                 && !Tag.ADMINISTRATOR.isGrantedBy(user.tags())
                 && queries.find(ControlPath.of("users", user.name()), Object.class)
                         .isPresent();
         return new SignedInUser(
-                user.name(), List.copyOf(user.tags()), List.copyOf(user.vhosts()), user.stamp(), external, hasNamesake);
+                user.name(),
+                List.copyOf(user.tags()),
+                List.copyOf(user.vhosts()),
+                user.stamp(),
+                external,
+                hasNameClash);
     }
 
     /** Returns an identifier that distinguishes this user from users of the same name in other backends. */
@@ -58,7 +63,7 @@ public record SignedInUser(
 
     /** Whether connections and limits under the given name belong to this user. They do not record their backend. */
     public boolean owns(String user) {
-        return name.equals(user) && !hasNamesake;
+        return name.equals(user) && !hasNameClash;
     }
 
     @Override

@@ -126,8 +126,8 @@ class ShovelPages {
         Object value = queries.get(ShovelMutations.path(vhost, name), ParameterView.class)
                 .value();
         Map<String, Object> definition = new LinkedHashMap<>();
-        if (value instanceof Map<?, ?> storedValues) {
-            storedValues.forEach((key, each) -> definition.put(String.valueOf(key), each));
+        if (value instanceof Map<?, ?> stored) {
+            stored.forEach((key, element) -> definition.put(String.valueOf(key), element));
         }
         return definition;
     }

@@ -32,14 +32,13 @@ final class CallCoalescer<T> {
 
     T get(String key, Supplier<T> task) {
         Call<T> newCall = new Call<>(clock.millis() + ttl.toMillis(), new CompletableFuture<>());
-        Call<T> existingCall;
+        Call<T> existing;
         synchronized (calls) {
             calls.values().removeIf(call -> call.expiresAtMillis() <= clock.millis());
-            existingCall = calls.size() < MAX_KEYS ? calls.putIfAbsent(key, newCall) : calls.get(key);
+            existing = calls.size() < MAX_KEYS ? calls.putIfAbsent(key, newCall) : calls.get(key);
         }
         try {
-            return (existingCall == null ? newCall.result().completeAsync(task, Runnable::run) : existingCall.result())
-                    .join();
+            return (existing == null ? newCall.result().completeAsync(task, Runnable::run) : existing.result()).join();
         } catch (CompletionException e) {
             synchronized (calls) {
                 calls.replace(key, newCall, new Call<>(clock.millis() + FAILURE_TTL.toMillis(), newCall.result()));

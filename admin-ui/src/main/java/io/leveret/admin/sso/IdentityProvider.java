@@ -28,12 +28,12 @@ import tools.jackson.databind.json.JsonMapper;
  * An identity provider, as described by its discovery document. Spring's own discovery supports neither a custom CA nor
  * a custom URL.
  *
- * @param endSessionUrl null if the provider has no logout endpoint
+ * @param logoutUrl null if the provider has no logout endpoint
  */
 record IdentityProvider(
         ClientRegistration registration,
         String keysUrl,
-        @Nullable String endSessionUrl,
+        @Nullable String logoutUrl,
         RestClient http) {
 
     static IdentityProvider discover(SsoSettings settings, RestClient http) {
@@ -50,7 +50,7 @@ record IdentityProvider(
                 .clientId(settings.clientId())
                 .clientSecret(settings.clientSecret())
                 .clientAuthenticationMethod(
-                        authenticationMethod(settings, document.path("token_endpoint_auth_methods_supported")))
+                        authMethod(settings, document.path("token_endpoint_auth_methods_supported")))
                 .authorizationGrantType(AuthorizationGrantType.AUTHORIZATION_CODE)
                 // A placeholder, replaced per request, because only the request shows the admin's external URL.
                 .redirectUri("{baseUrl}")
@@ -70,7 +70,7 @@ record IdentityProvider(
     /**
      * Prefers sending the secret in the form body, because clients registered for RabbitMQ's UI are set up that way.
      */
-    private static ClientAuthenticationMethod authenticationMethod(SsoSettings settings, JsonNode supported) {
+    private static ClientAuthenticationMethod authMethod(SsoSettings settings, JsonNode supported) {
         if (settings.clientSecret().isEmpty()) {
             return ClientAuthenticationMethod.NONE;
         }
@@ -110,7 +110,7 @@ record IdentityProvider(
      *
      * @param adminUrl any URL under which the browser reaches the admin
      */
-    RestClient tokenEndpointClient(String adminUrl) {
+    RestClient tokenClient(String adminUrl) {
         boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
         return isPublic && isEntra()
                 ? http.mutate()

@@ -96,15 +96,14 @@ public final class OidcClient {
      * @param hasResource false if the provider has rejected the {@code resource} parameter
      * @param forcePrompt whether the provider must prompt for credentials even if it has a session
      */
-    public Redirect startLogin(
-            HttpServletRequest request, String redirectUri, boolean hasResource, boolean forcePrompt) {
+    public Redirect startLogin(HttpServletRequest request, String callback, boolean hasResource, boolean forcePrompt) {
         IdentityProvider provider = withLoginPermit(this::provider);
         ClientRegistration registration = provider.registration();
         boolean sendResource = hasResource && !provider.isEntra();
         DefaultOAuth2AuthorizationRequestResolver resolver =
                 new DefaultOAuth2AuthorizationRequestResolver(id -> registration, "/login");
         resolver.setAuthorizationRequestCustomizer(OAuth2AuthorizationRequestCustomizers.withPkce()
-                .andThen(builder -> builder.redirectUri(redirectUri).additionalParameters(parameters -> {
+                .andThen(builder -> builder.redirectUri(callback).additionalParameters(parameters -> {
                     if (!settings.resourceServerId().isEmpty()) {
                         (sendResource ? List.of("audience", "resource") : List.of("audience"))
                                 .forEach(name -> parameters.put(name, settings.resourceServerId()));
@@ -113,15 +112,15 @@ public final class OidcClient {
                         parameters.put("prompt", "login");
                     }
                 })));
-        OAuth2AuthorizationRequest authorizationRequest =
+        OAuth2AuthorizationRequest authRequest =
                 Objects.requireNonNull(resolver.resolve(request, registration.getRegistrationId()));
         return new Redirect(
-                authorizationRequest.getAuthorizationRequestUri(),
+                authRequest.getAuthorizationRequestUri(),
                 new PendingLogin(
-                        Objects.requireNonNull(authorizationRequest.getState()),
-                        Objects.requireNonNull(authorizationRequest.getAttribute(OidcParameterNames.NONCE)),
-                        Objects.requireNonNull(authorizationRequest.getAttribute(PkceParameterNames.CODE_VERIFIER)),
-                        redirectUri,
+                        Objects.requireNonNull(authRequest.getState()),
+                        Objects.requireNonNull(authRequest.getAttribute(OidcParameterNames.NONCE)),
+                        Objects.requireNonNull(authRequest.getAttribute(PkceParameterNames.CODE_VERIFIER)),
+                        callback,
                         sendResource,
                         forcePrompt));
     }
@@ -134,7 +133,7 @@ public final class OidcClient {
     private Tokens redeemCode(PendingLogin pending, String code) {
         IdentityProvider provider = provider();
         RestClientAuthorizationCodeTokenResponseClient client = new RestClientAuthorizationCodeTokenResponseClient();
-        client.setRestClient(provider.tokenEndpointClient(pending.redirectUri()));
+        client.setRestClient(provider.tokenClient(pending.redirectUri()));
         OidcAuthorizationCodeAuthenticationProvider flow = new OidcAuthorizationCodeAuthenticationProvider(
                 client, userRequest -> new DefaultOidcUser(List.of(), userRequest.getIdToken()));
         flow.setJwtDecoderFactory(registration -> provider.idTokenDecoder());
@@ -196,18 +195,17 @@ public final class OidcClient {
     private Tokens refreshTokens(String refreshToken, String adminUrl) {
         IdentityProvider provider = provider();
         RestClientRefreshTokenTokenResponseClient client = new RestClientRefreshTokenTokenResponseClient();
-        client.setRestClient(provider.tokenEndpointClient(adminUrl));
+        client.setRestClient(provider.tokenClient(adminUrl));
         // Spring requires the old access token, but does not send it.
-        OAuth2AccessToken dummyAccessToken =
-                new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
+        OAuth2AccessToken dummyToken = new OAuth2AccessToken(OAuth2AccessToken.TokenType.BEARER, "old", null, null);
         OAuth2AccessTokenResponse response = client.getTokenResponse(new OAuth2RefreshTokenGrantRequest(
-                provider.registration(), dummyAccessToken, new OAuth2RefreshToken(refreshToken, null)));
+                provider.registration(), dummyToken, new OAuth2RefreshToken(refreshToken, null)));
         return new Tokens(response.getAccessToken().getTokenValue(), tokenValue(response.getRefreshToken()), null);
     }
 
     /** Returns the provider's logout URL, or empty if it has none. */
     public Optional<String> logoutUrl(@Nullable String idToken, String returnUrl) {
-        return Optional.ofNullable(provider().endSessionUrl())
+        return Optional.ofNullable(provider().logoutUrl())
                 .map(url -> UriComponentsBuilder.fromUriString(url)
                         .queryParam("client_id", urlEncode(settings.clientId()))
                         .queryParam("post_logout_redirect_uri", urlEncode(returnUrl))

@@ -58,8 +58,8 @@ final class ProviderHttp {
         try (InputStream pem = Files.newInputStream(Path.of(file))) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry("ca" + store.size(), each);
+            for (Certificate cert : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                store.setCertificateEntry("ca" + store.size(), cert);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
@@ -78,12 +78,12 @@ final class ProviderHttp {
             if (status != 200 && status != 400 && status != 401 && status != 403) {
                 throw unavailable("HTTP " + status + " from " + request.getURI());
             }
-            byte[] bytes = response.getBody().readNBytes(MAX_BODY_BYTES + 1);
-            if (bytes.length > MAX_BODY_BYTES) {
+            byte[] data = response.getBody().readNBytes(MAX_BODY_BYTES + 1);
+            if (data.length > MAX_BODY_BYTES) {
                 throw unavailable("the response from " + request.getURI() + " exceeds the limit of 1 MiB");
             }
             return new BufferedResponse(
-                    response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(bytes));
+                    response.getStatusCode(), response.getHeaders(), new ByteArrayInputStream(data));
         } catch (IOException e) {
             throw unavailable(Causes.requestFailed(request.getURI(), TIMEOUT, e));
         }

@@ -69,27 +69,23 @@ public final class TopologyDiagram {
         List<VertexLabel> labels = topology.vertices().stream()
                 .map(vertex -> new VertexLabel(vhost, vertex))
                 .toList();
-        for (VertexLabel vertexLabel : labels) {
-            boolean isSelected = isFocused && vertexLabel.vertex().isStart();
-            String state = vertexLabel.isMissing() ? " missing" : isSelected ? " chosen" : "";
+        for (VertexLabel label : labels) {
+            boolean isSelected = isFocused && label.vertex().isStart();
+            String state = label.isMissing() ? " missing" : isSelected ? " chosen" : "";
             captions.add(new Caption(
-                    vertexLabel.kind() + state,
-                    vertexLabel.name(),
-                    vertexLabel.what(),
-                    isSelected ? vertexLabel.link() : vertexLabel.diagramLink()));
+                    label.kind() + state, label.name(), label.what(), isSelected ? label.link() : label.diagramLink()));
         }
         topology.edges().forEach(edge -> addEdge(edge, labels));
         for (int i = 0; i < labels.size(); i++) {
-            addOmittedPlaceholders(i, labels.get(i));
+            addPlaceholders(i, labels.get(i));
         }
         layout = new LayeredLayout(
                 captions.size(), strokes.stream().map(Stroke::arc).toList());
     }
 
     private void addEdge(Topology.Edge edge, List<VertexLabel> labels) {
-        int omittedKeys = edge.count() - edge.keys().size();
-        String keys = String.join(", ", edge.keys())
-                + (omittedKeys > 0 ? " and " + Formats.number(omittedKeys) + " more" : "");
+        int omitted = edge.count() - edge.keys().size();
+        String keys = String.join(", ", edge.keys()) + (omitted > 0 ? " and " + Formats.number(omitted) + " more" : "");
         String reason = switch (edge.reason()) {
             case BINDING -> Formats.count(edge.count(), "binding");
             case ALTERNATE -> "alternate";
@@ -106,20 +102,17 @@ public final class TopologyDiagram {
         strokes.add(new Stroke(new LayeredLayout.Arc(edge.from(), to), css, showsKeys ? keys : reason));
     }
 
-    private void addOmittedPlaceholders(int index, VertexLabel vertexLabel) {
+    private void addPlaceholders(int index, VertexLabel label) {
         String link = captions.get(index).link();
-        if (vertexLabel.vertex().moreSources() > 0) {
-            int placeholderIndex = addCaption(new Caption(
-                    "more", Formats.count(vertexLabel.vertex().moreSources(), "more source"), "not drawn", link));
-            strokes.add(new Stroke(new LayeredLayout.Arc(placeholderIndex, index), "binding", ""));
+        if (label.vertex().moreSources() > 0) {
+            int placeholder = addCaption(
+                    new Caption("more", Formats.count(label.vertex().moreSources(), "more source"), "not drawn", link));
+            strokes.add(new Stroke(new LayeredLayout.Arc(placeholder, index), "binding", ""));
         }
-        if (vertexLabel.vertex().moreDestinations() > 0) {
-            int placeholderIndex = addCaption(new Caption(
-                    "more",
-                    Formats.count(vertexLabel.vertex().moreDestinations(), "more destination"),
-                    "not drawn",
-                    link));
-            strokes.add(new Stroke(new LayeredLayout.Arc(index, placeholderIndex), "binding", ""));
+        if (label.vertex().moreDestinations() > 0) {
+            int placeholder = addCaption(new Caption(
+                    "more", Formats.count(label.vertex().moreDestinations(), "more destination"), "not drawn", link));
+            strokes.add(new Stroke(new LayeredLayout.Arc(index, placeholder), "binding", ""));
         }
     }
 
@@ -188,8 +181,7 @@ public final class TopologyDiagram {
     /** Elides the middle of the text, because long names usually differ at the start or end. */
     static String abbreviate(String text, int cells) {
         int[] codePoints = text.codePoints().toArray();
-        int maxLength =
-                Arrays.stream(codePoints).anyMatch(codePoint -> codePoint >= FIRST_WIDE_CODE_POINT) ? cells / 2 : cells;
+        int maxLength = Arrays.stream(codePoints).anyMatch(cp -> cp >= FIRST_WIDE_CODE_POINT) ? cells / 2 : cells;
         int half = (maxLength - 1) / 2;
         return codePoints.length <= maxLength
                 ? text

@@ -29,18 +29,18 @@ class TopologyPage {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
         String name = query.getOrDefault("name", "");
         String kind = query.containsKey("queue") ? "queue" : "exchange";
-        String selectedName = query.get(kind);
+        String selected = query.get(kind);
         ControlPath path = ControlPath.of("topology", vhost).with("page", query.getOrDefault("page", "1"));
-        if (selectedName != null) {
-            path = path.with(kind, selectedName);
+        if (selected != null) {
+            path = path.with(kind, selected);
         } else if (!name.isEmpty()) {
             path = path.with("name", name);
         }
         model.addAttribute("vhost", vhost);
         model.addAttribute("name", name);
-        model.addAttribute("around", selectedName == null ? null : kind + " “" + Formats.exchange(selectedName) + "”");
+        model.addAttribute("around", selected == null ? null : kind + " “" + Formats.exchange(selected) + "”");
         queries.find(path, Topology.class).ifPresent(topology -> {
-            model.addAttribute("picture", new TopologyDiagram(vhost, topology, selectedName != null));
+            model.addAttribute("picture", new TopologyDiagram(vhost, topology, selected != null));
             model.addAttribute(
                     "list",
                     TableList.ofPage(

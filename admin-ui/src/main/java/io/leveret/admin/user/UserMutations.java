@@ -44,9 +44,8 @@ final class UserMutations {
         return Mutation.delete(PERMISSION, vhost, user, ControlPath.of("permissions", vhost, user));
     }
 
-    static Mutation setTopicPermission(String vhost, String user, TopicPermissionDeclaration declaration) {
-        return Mutation.put(
-                TOPIC_PERMISSION, vhost, user, ControlPath.of("topic-permissions", vhost, user), declaration);
+    static Mutation setTopicPermission(String vhost, String user, TopicPermissionDeclaration patterns) {
+        return Mutation.put(TOPIC_PERMISSION, vhost, user, ControlPath.of("topic-permissions", vhost, user), patterns);
     }
 
     static Mutation revokeTopic(String vhost, String user, String exchange) {

@@ -135,13 +135,13 @@ class UserPages {
      * invalidate sessions.
      */
     private static List<String> mergeTags(
-            @Nullable UserView existing, Map<String, String> fields, List<String> checkedTags) {
-        List<String> retainedTags = new ArrayList<>(existing == null ? List.of() : existing.tags());
+            @Nullable UserView existing, Map<String, String> fields, List<String> checked) {
+        List<String> retained = new ArrayList<>(existing == null ? List.of() : existing.tags());
         if (fields.containsKey("edited")) {
-            retainedTags.retainAll(checkedTags);
+            retained.retainAll(checked);
         }
-        List<String> typedTags = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
-        return Stream.of(retainedTags, checkedTags, typedTags)
+        List<String> typed = List.of(fields.getOrDefault("more-tags", "").split(",", -1));
+        return Stream.of(retained, checked, typed)
                 .flatMap(List::stream)
                 .map(String::strip)
                 .filter(tag -> !tag.isEmpty())

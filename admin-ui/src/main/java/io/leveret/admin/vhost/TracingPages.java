@@ -38,7 +38,7 @@ class TracingPages {
      * The limits prevent a trace that is left on from filling a node. The queue dead-letters to itself, which drops the
      * messages. Otherwise a catch-all policy would mix them with real dead letters.
      */
-    private static final QueueDeclaration TRACE_QUEUE_DECLARATION = new QueueDeclaration(
+    private static final QueueDeclaration QUEUE_DECLARATION = new QueueDeclaration(
             false,
             false,
             Map.of(
@@ -65,7 +65,7 @@ class TracingPages {
     @GetMapping("/tracing")
     String page(@ModelAttribute("frame") PageFrame frame, Model model) {
         Map<String, List<BindingView>> bindingsByVhost = new TreeMap<>();
-        for (VhostView vhost : queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class)) {
+        for (VhostView vhost : queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class)) {
             if (vhost.isTracing() && frame.shows(vhost.name())) {
                 bindingsByVhost.put(
                         vhost.name(),
@@ -80,13 +80,13 @@ class TracingPages {
 
     @PostMapping("/tracing/start")
     String start(@RequestParam String in, @RequestParam(defaultValue = "") String pattern, RedirectAttributes flash) {
-        FormAction.runSteps(flash, completedSteps -> {
+        FormAction.runSteps(flash, completed -> {
             if (!pattern.isEmpty()) {
-                commands.apply(Mutation.put("queue", in, QUEUE, traceQueuePath(in), TRACE_QUEUE_DECLARATION));
-                completedSteps.add("The queue " + QUEUE + " is declared.");
+                commands.apply(Mutation.put("queue", in, QUEUE, traceQueuePath(in), QUEUE_DECLARATION));
+                completed.add("The queue " + QUEUE + " is declared.");
                 commands.apply(
                         BindingMutations.bind(in, EXCHANGE, "q", QUEUE, new BindingDeclaration(pattern, Map.of())));
-                completedSteps.add("It is bound with the pattern.");
+                completed.add("It is bound with the pattern.");
             }
             setTracing(in, true);
             return "Tracing is on in " + in + ".";
@@ -97,7 +97,7 @@ class TracingPages {
     @PostMapping("/tracing/stop")
     String stop(@RequestParam String in, RedirectAttributes flash) {
         FormAction.run(flash, () -> {
-            boolean hasTraceQueue = queries.find(traceQueuePath(in).withoutStatistics(), QueueView.class)
+            boolean hasTraceQueue = queries.find(traceQueuePath(in).withoutStats(), QueueView.class)
                     .isPresent();
             setTracing(in, false);
             return "Tracing is off in " + in + "."
@@ -114,7 +114,7 @@ class TracingPages {
 
     private void setTracing(String vhost, boolean isEnabled) {
         // Fail if the vhost has been deleted in the meantime, because saving would recreate it.
-        queries.get(VhostMutations.path(vhost).withoutStatistics(), VhostView.class);
+        queries.get(VhostMutations.path(vhost).withoutStats(), VhostView.class);
         commands.apply(VhostMutations.save(vhost, new VhostDeclaration(null, null, isEnabled, null)));
     }
 }

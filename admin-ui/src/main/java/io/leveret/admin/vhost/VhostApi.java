@@ -77,7 +77,7 @@ class VhostApi {
     @RequiresTag(Tag.ADMINISTRATOR)
     ResponseEntity<Object> start(@PathVariable String vhost, @PathVariable String node) {
         VhostView view =
-                ApiException.orNotFound(queries.find(VhostMutations.path(vhost).withoutStatistics(), VhostView.class));
+                ApiException.orNotFound(queries.find(VhostMutations.path(vhost).withoutStats(), VhostView.class));
         if (!view.clusterState().containsKey(node)) {
             throw ApiException.badRequest("Request to node " + node + " failed with nodedown");
         }

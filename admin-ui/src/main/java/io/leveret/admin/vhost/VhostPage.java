@@ -39,7 +39,7 @@ class VhostPage {
     String vhost(@PathVariable String vhost, @ModelAttribute("frame") PageFrame frame, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
         ControlPath path = VhostMutations.path(vhost);
-        model.addAttribute("row", new VhostRow(queries.get(path.allowingCached(), VhostView.class)));
+        model.addAttribute("row", new VhostRow(queries.get(path.allowCached(), VhostView.class)));
         model.addAttribute("limits", limits(vhost));
         if (frame.isAdministrator()) {
             model.addAttribute("permissions", queries.list(path.plus("permissions"), PermissionView.class));

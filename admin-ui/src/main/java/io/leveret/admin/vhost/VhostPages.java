@@ -32,7 +32,7 @@ class VhostPages {
 
     @GetMapping("/vhosts")
     String list(@ModelAttribute("frame") PageFrame frame, Model model) {
-        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").allowingCached(), VhostView.class).stream()
+        List<VhostRow> rows = queries.list(ControlPath.of("vhosts").allowCached(), VhostView.class).stream()
                 .filter(vhost -> frame.user().mayList(vhost.name()))
                 .map(VhostRow::new)
                 .toList();

@@ -26,8 +26,7 @@ public final class LinkPrefixHandler extends AbstractTemplateHandler {
         // Otherwise links of the form @{/path} would get the prefix twice.
         engine.setLinkBuilder(new StandardLinkBuilder() {
             @Override
-            protected String computeContextPath(
-                    IExpressionContext context, String base, Map<String, Object> parameters) {
+            protected String computeContextPath(IExpressionContext context, String base, Map<String, Object> params) {
                 return "";
             }
         });

@@ -24,7 +24,7 @@ public final class ReasonPhraseProtocol extends AnyHostName {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReasonPhraseProtocol.class);
 
-    private final @Nullable Field outputBufferField;
+    private final @Nullable Field bufferField;
 
     /** Tomcat calls this by reflection. */
     public ReasonPhraseProtocol() {
@@ -32,7 +32,7 @@ public final class ReasonPhraseProtocol extends AnyHostName {
     }
 
     ReasonPhraseProtocol(String field) {
-        outputBufferField = findField(field);
+        bufferField = findField(field);
     }
 
     private static @Nullable Field findField(String name) {
@@ -49,21 +49,21 @@ public final class ReasonPhraseProtocol extends AnyHostName {
     @Override
     protected Processor createProcessor() {
         Processor processor = super.createProcessor();
-        if (outputBufferField != null
-                && ReflectionUtils.getField(outputBufferField, processor) instanceof Http11OutputBuffer original) {
+        if (bufferField != null
+                && ReflectionUtils.getField(bufferField, processor) instanceof Http11OutputBuffer original) {
             Response response = processor.getRequest().getResponse();
-            Http11OutputBuffer replacement = new ReasonPhraseOutputBuffer(response, getMaxHttpResponseHeaderSize());
-            for (OutputFilter each : original.getFilters()) {
-                replacement.addFilter(each);
+            Http11OutputBuffer replacement = new PhraseBuffer(response, getMaxHttpResponseHeaderSize());
+            for (OutputFilter filter : original.getFilters()) {
+                replacement.addFilter(filter);
             }
-            ReflectionUtils.setField(outputBufferField, processor, replacement);
+            ReflectionUtils.setField(bufferField, processor, replacement);
             response.setOutputBuffer(replacement);
         }
         return processor;
     }
 
-    private static final class ReasonPhraseOutputBuffer extends Http11OutputBuffer {
-        ReasonPhraseOutputBuffer(Response response, int maxHeaderBytes) {
+    private static final class PhraseBuffer extends Http11OutputBuffer {
+        PhraseBuffer(Response response, int maxHeaderBytes) {
             super(response, maxHeaderBytes);
         }
 

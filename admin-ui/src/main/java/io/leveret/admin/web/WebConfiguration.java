@@ -59,8 +59,8 @@ class WebConfiguration {
     }
 
     @Bean
-    FilterRegistrationBean<JsonRequestFilter> jsonRequests(RequestBodyLimiter memory) {
-        FilterRegistrationBean<JsonRequestFilter> filter = new FilterRegistrationBean<>(new JsonRequestFilter(memory));
+    FilterRegistrationBean<JsonRequestFilter> jsonRequests(RequestBodyLimiter limiter) {
+        FilterRegistrationBean<JsonRequestFilter> filter = new FilterRegistrationBean<>(new JsonRequestFilter(limiter));
         filter.addUrlPatterns("/api/*");
         return filter;
     }

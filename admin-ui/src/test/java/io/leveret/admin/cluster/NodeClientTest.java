@@ -190,13 +190,13 @@ class NodeClientTest {
                         Samples.node(Samples.N3, false)));
         NodeMonitor watch =
                 new NodeMonitor(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
-        assertThat(watch.read().absence(Samples.N1).led()).isNull();
+        assertThat(watch.read().outage(Samples.N1).leaderCount()).isNull();
         watch.poll();
         ClusterState state = watch.read();
         assertThat(state.hasMajority()).isTrue();
-        assertThat(state.absence(Samples.N1)).isNull();
-        assertThat(state.absence(Samples.N3).led()).isEqualTo(1);
-        assertThat(watch.read().absence(Samples.N3)).isEqualTo(state.absence(Samples.N3));
+        assertThat(state.outage(Samples.N1)).isNull();
+        assertThat(state.outage(Samples.N3).leaderCount()).isEqualTo(1);
+        assertThat(watch.read().outage(Samples.N3)).isEqualTo(state.outage(Samples.N3));
     }
 
     private static Mutation rename() {

@@ -48,7 +48,7 @@ class QueueSafetyTest {
                 .map(queue -> QueueSafety.of(queue, WELL))
                 .toList();
         assertThat(NodeLoss.of(N2, queues).incomplete()).isEqualTo(2);
-        assertThat(NodeLoss.of(N2, queues).messagesAbsent()).isNull();
+        assertThat(NodeLoss.of(N2, queues).missingMessages()).isNull();
     }
 
     @Test

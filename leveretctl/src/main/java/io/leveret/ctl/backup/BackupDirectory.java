@@ -219,16 +219,16 @@ public final class BackupDirectory {
     /**
      * Reads the messages of a queue, one page at a time.
      *
-     * @param pageHandler receives the 1-based number of a page's first message, and the page; returns false to stop
+     * @param handler receives the 1-based number of a page's first message, and the page; returns false to stop
      */
-    void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> pageHandler) throws IOException {
+    void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> handler) throws IOException {
         try (JsonParser parser = ControlClient.JSON.parser(Files.newInputStream(directory.resolve(queue.file())))) {
-            for (long firstMessageNumber = 1; parser.nextToken() != null; ) {
+            for (long first = 1; parser.nextToken() != null; ) {
                 JsonNode page = Json.read(parser);
-                if (!pageHandler.test(firstMessageNumber, page)) {
+                if (!handler.test(first, page)) {
                     return;
                 }
-                firstMessageNumber += page.size();
+                first += page.size();
             }
         } catch (JacksonException e) {
             throw new IOException(queue.file() + " cannot be read", e);

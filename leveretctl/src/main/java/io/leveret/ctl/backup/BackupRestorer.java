@@ -26,16 +26,16 @@ public final class BackupRestorer {
 
     private static final int MAX_REDECLARATIONS = 3;
 
-    private final Invocation invocation;
+    private final Invocation call;
     private final BackupDirectory directory;
     private final Manifest manifest;
-    private final String progressParameter;
+    private final String progressKey;
 
-    public BackupRestorer(Invocation invocation, BackupDirectory directory, Manifest manifest) {
-        this.invocation = invocation;
+    public BackupRestorer(Invocation call, BackupDirectory directory, Manifest manifest) {
+        this.call = call;
         this.directory = directory;
         this.manifest = manifest;
-        this.progressParameter = "leveret-restore-" + manifest.id();
+        this.progressKey = "leveret-restore-" + manifest.id();
     }
 
     public void run() throws IOException {
@@ -48,19 +48,19 @@ public final class BackupRestorer {
         Set<List<String>> temporary = temporaryQueues(definitions);
         List<QueueRestorer> queues = manifest.queues().stream()
                 .skip(finishedQueues)
-                .map(queue -> new QueueRestorer(invocation, queue, id, temporary.contains(nameOf(queue))))
+                .map(queue -> new QueueRestorer(call, queue, id, temporary.contains(nameOf(queue))))
                 .toList();
         if (!previousRun.has("id")) {
             queues.forEach(BackupRestorer::requireEmpty);
         }
-        invocation.call("POST", IMPORT_PATH, withoutBridges(definitions));
+        call.call("POST", IMPORT_PATH, withoutBridges(definitions));
         saveProgress(id, finishedQueues, false);
         for (QueueRestorer queue : queues) {
             restoreQueue(queue, definitions);
             if (queue.isAutoDeleted()) {
-                invocation.warn(queue.report());
+                call.warn(queue.report());
             } else {
-                invocation.printInfo(queue.report());
+                call.printInfo(queue.report());
             }
         }
         // Check again, because a restart may have lost a non-durable queue. A temporary queue may disappear once it was
@@ -69,17 +69,17 @@ public final class BackupRestorer {
             if (queue.isComplete() && !queue.isTemporary()) {
                 restoreQueue(queue, definitions);
             } else if (queue.isComplete() && !queue.isAutoDeleted()) {
-                queue.sendMissingMessages(directory);
+                queue.sendMissing(directory);
                 if (queue.isAutoDeleted()) {
-                    invocation.warn(
+                    call.warn(
                             "The " + queue + " is gone again: it expired, was auto-deleted, or was lost in a restart");
                 }
             }
         }
         requireComplete(queues);
-        invocation.call("POST", IMPORT_PATH, definitions);
+        call.call("POST", IMPORT_PATH, definitions);
         saveProgress(id, finishedQueues, true);
-        invocation.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
+        call.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
 
     /**
@@ -87,18 +87,18 @@ public final class BackupRestorer {
      * restored.
      */
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
-        queue.sendMissingMessages(directory);
+        queue.sendMissing(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
-            invocation.call("POST", IMPORT_PATH, withOnlyQueue(queue.savedQueue(), definitions));
-            queue.sendMissingMessages(directory);
+            call.call("POST", IMPORT_PATH, withOnlyQueue(queue.saved(), definitions));
+            queue.sendMissing(directory);
         }
     }
 
     private static Set<List<String>> temporaryQueues(JsonNode definitions) {
         return definitions.path("queues").values().stream()
-                .filter(element -> element.path("auto_delete").asBoolean(false)
-                        || element.path("arguments").has("x-expires"))
-                .map(element -> nameOf(element, "name"))
+                .filter(queue -> queue.path("auto_delete").asBoolean(false)
+                        || queue.path("arguments").has("x-expires"))
+                .map(queue -> nameOf(queue, "name"))
                 .collect(Collectors.toSet());
     }
 
@@ -122,8 +122,8 @@ public final class BackupRestorer {
     }
 
     private JsonNode loadPreviousRun() {
-        ControlClient.NodeResponse response =
-                invocation.request("GET", PercentEncoding.path("global-parameters", progressParameter), null);
+        ControlClient.Response response =
+                call.request("GET", PercentEncoding.path("global-parameters", progressKey), null);
         if (response.isMissing()) {
             return ValueFormatter.newObject();
         }
@@ -132,10 +132,10 @@ public final class BackupRestorer {
             throw CtlException.error(
                     CtlException.DATA_ERROR,
                     "This cluster has already restored this backup."
-                            + " To get its messages a second time, run 'clear_global_parameter " + progressParameter
+                            + " To get its messages a second time, run 'clear_global_parameter " + progressKey
                             + "' first.");
         }
-        invocation.printInfo("An earlier restore of this backup was not finished. This one resumes it.");
+        call.printInfo("An earlier restore of this backup was not finished. This one resumes it.");
         return progress;
     }
 
@@ -153,8 +153,8 @@ public final class BackupRestorer {
         if (failed.isEmpty()) {
             return;
         }
-        if (invocation.isJson()) {
-            invocation.print(report("error", queues));
+        if (call.isJson()) {
+            call.print(report("error", queues));
         }
         throw CtlException.error(
                 CtlException.UNAVAILABLE,
@@ -174,7 +174,7 @@ public final class BackupRestorer {
 
     private void saveProgress(long id, int finishedQueues, boolean isComplete) {
         Map<String, Object> progress = Map.of("id", id, "queues", finishedQueues, "complete", isComplete);
-        invocation.call("PUT", PercentEncoding.path("global-parameters", progressParameter), Map.of("value", progress));
+        call.call("PUT", PercentEncoding.path("global-parameters", progressKey), Map.of("value", progress));
     }
 
     /**
@@ -185,8 +185,7 @@ public final class BackupRestorer {
         ObjectNode filtered = ValueFormatter.newObject().setAll((ObjectNode) definitions);
         filtered.putArray("parameters")
                 .addAll(definitions.path("parameters").values().stream()
-                        .filter(element ->
-                                !element.path("component").asString("").matches("shovel|federation-.*"))
+                        .filter(param -> !param.path("component").asString("").matches("shovel|federation-.*"))
                         .toList());
         return filtered;
     }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.backup;
 
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
@@ -15,13 +15,13 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     private final QueueBackupClient queue;
     private final String advice;
     private JsonNode cursor = ValueFormatter.newObject();
-    private JsonNode page = ValueFormatter.NODE_FACTORY.arrayNode();
+    private JsonNode page = ValueFormatter.NODES.arrayNode();
     private long count;
     private boolean isQueueDeleted;
 
     /** @param advice what an operator should do after a failure */
-    public MessagePageIterator(Invocation invocation, String vhost, String name, String advice) {
-        this.queue = new QueueBackupClient(invocation, vhost, name);
+    public MessagePageIterator(Invocation call, String vhost, String name, String advice) {
+        this.queue = new QueueBackupClient(call, vhost, name);
         this.advice = advice;
     }
 
@@ -71,7 +71,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
     }
 
     private JsonNode read(long offset) {
-        NodeResponse response = queue.send("read?offset=" + offset, cursor);
+        Response response = queue.send("read?offset=" + offset, cursor);
         if (response.status() == QueueBackupClient.GONE) {
             isQueueDeleted = true;
             return ValueFormatter.newObject();
@@ -89,7 +89,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
             throw new NoSuchElementException();
         }
         JsonNode result = page;
-        page = ValueFormatter.NODE_FACTORY.arrayNode();
+        page = ValueFormatter.NODES.arrayNode();
         count += result.size();
         queue.reportProgress(count);
         return result;

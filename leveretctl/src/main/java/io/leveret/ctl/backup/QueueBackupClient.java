@@ -1,6 +1,6 @@
 package io.leveret.ctl.backup;
 
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.model.PercentEncoding;
@@ -17,13 +17,13 @@ final class QueueBackupClient {
     private static final int RETRY_TIMEOUT_SECONDS = 60;
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final Invocation invocation;
+    private final Invocation call;
     private final String vhost;
     private final String name;
     private long lastProgressNanos = System.nanoTime();
 
-    QueueBackupClient(Invocation invocation, String vhost, String name) {
-        this.invocation = invocation;
+    QueueBackupClient(Invocation call, String vhost, String name) {
+        this.call = call;
         this.vhost = vhost;
         this.name = name;
     }
@@ -33,15 +33,15 @@ final class QueueBackupClient {
      *
      * @param action the last segment of the path
      */
-    NodeResponse send(String action, Object body) {
+    Response send(String action, Object body) {
         return Await.retry(
-                Await.timeoutSeconds(invocation, RETRY_TIMEOUT_SECONDS),
-                () -> invocation.request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
+                Await.timeoutSeconds(call, RETRY_TIMEOUT_SECONDS),
+                () -> call.request("POST", PercentEncoding.path("backup", vhost, name) + "/" + action, body),
                 response -> response.status() != UNAVAILABLE && response.status() != GATEWAY_TIMEOUT);
     }
 
     /** Returns an error message if the response failed or lacks the given field, or else an empty string. */
-    static String errorOf(NodeResponse response, String field) {
+    static String errorOf(Response response, String field) {
         if (!response.isOk()) {
             return response.isMissing()
                     ? "a node runs an older release, which does not support this operation. Upgrade it first"
@@ -55,7 +55,7 @@ final class QueueBackupClient {
     void reportProgress(long messages) {
         if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
             lastProgressNanos = System.nanoTime();
-            invocation.printInfo("At message " + messages + " of " + this + " ...");
+            call.printInfo("At message " + messages + " of " + this + " ...");
         }
     }
 

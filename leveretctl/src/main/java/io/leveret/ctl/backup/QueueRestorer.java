@@ -1,7 +1,7 @@
 package io.leveret.ctl.backup;
 
 import io.leveret.ctl.backup.BackupDirectory.SavedQueue;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class QueueRestorer {
     /** A chunk is 1 MiB, and a request is limited to 64 MiB. */
-    private static final int MAX_CHUNKS_PER_REQUEST = 16;
+    private static final int MAX_CHUNKS = 16;
     /**
      * Limits passes without progress. A pass ends early if a new leader lacks the last page, or the first parts of a
      * large message.
@@ -24,19 +24,19 @@ final class QueueRestorer {
     private static final int MAX_IDLE_PASSES = 3;
 
     private final QueueBackupClient queue;
-    private final SavedQueue savedQueue;
+    private final SavedQueue saved;
     private final long restoreId;
     private final boolean isTemporary;
-    private long restoredCount;
+    private long restored;
     private long queueLength;
     private String error = "";
     private boolean isMissing;
 
     /** @param isTemporary whether the queue is auto-delete or has an expiry */
-    QueueRestorer(Invocation invocation, SavedQueue savedQueue, long restoreId, boolean isTemporary) {
+    QueueRestorer(Invocation call, SavedQueue saved, long restoreId, boolean isTemporary) {
         this.isTemporary = isTemporary;
-        this.queue = new QueueBackupClient(invocation, savedQueue.vhost(), savedQueue.name());
-        this.savedQueue = savedQueue;
+        this.queue = new QueueBackupClient(call, saved.vhost(), saved.name());
+        this.saved = saved;
         this.restoreId = restoreId;
     }
 
@@ -49,18 +49,17 @@ final class QueueRestorer {
     }
 
     /** Sends the messages that the queue lacks. An error stops the transfer, and appears in {@link #report}. */
-    void sendMissingMessages(BackupDirectory directory) throws IOException {
+    void sendMissing(BackupDirectory directory) throws IOException {
         send(1, List.of());
-        for (int idlePasses = 0;
-                error.isEmpty() && restoredCount < savedQueue.messages() && idlePasses < MAX_IDLE_PASSES; ) {
-            long previousCount = restoredCount;
-            directory.readPages(savedQueue, this::sendPage);
-            idlePasses += restoredCount > previousCount ? 0 : 1;
+        for (int idlePasses = 0; error.isEmpty() && restored < saved.messages() && idlePasses < MAX_IDLE_PASSES; ) {
+            long before = restored;
+            directory.readPages(saved, this::sendPage);
+            idlePasses += restored > before ? 0 : 1;
         }
     }
 
-    SavedQueue savedQueue() {
-        return savedQueue;
+    SavedQueue saved() {
+        return saved;
     }
 
     boolean isMissing() {
@@ -77,29 +76,28 @@ final class QueueRestorer {
     }
 
     boolean isComplete() {
-        return isAutoDeleted() || (error.isEmpty() && restoredCount == savedQueue.messages());
+        return isAutoDeleted() || (error.isEmpty() && restored == saved.messages());
     }
 
     /** Sends a page if necessary, and returns whether the queue now has all messages up to its end. */
     private boolean sendPage(long first, JsonNode page) {
         long last = first + page.size() - 1;
-        if (restoredCount < last) {
-            if (page.size() == 1 && page.path(0).path("body").size() > MAX_CHUNKS_PER_REQUEST) {
+        if (restored < last) {
+            if (page.size() == 1 && page.path(0).path("body").size() > MAX_CHUNKS) {
                 sendInParts(first, (ObjectNode) page.path(0));
             } else {
                 send(first, page);
             }
-            queue.reportProgress(restoredCount);
+            queue.reportProgress(restored);
         }
-        return error.isEmpty() && restoredCount >= last;
+        return error.isEmpty() && restored >= last;
     }
 
     private void sendInParts(long number, ObjectNode message) {
         List<JsonNode> chunks = List.copyOf(message.path("body").values());
         long size = MessagePageIterator.decodedSize(chunks);
-        for (int start = 0; start < chunks.size() && error.isEmpty(); start += MAX_CHUNKS_PER_REQUEST) {
-            message.putArray("body")
-                    .addAll(chunks.subList(start, Math.min(chunks.size(), start + MAX_CHUNKS_PER_REQUEST)));
+        for (int start = 0; start < chunks.size() && error.isEmpty(); start += MAX_CHUNKS) {
+            message.putArray("body").addAll(chunks.subList(start, Math.min(chunks.size(), start + MAX_CHUNKS)));
             message.putObject("part")
                     .put("offset", MessagePageIterator.decodedSize(chunks.subList(0, start)))
                     .put("size", size);
@@ -108,12 +106,11 @@ final class QueueRestorer {
     }
 
     private boolean send(long first, Iterable<JsonNode> messages) {
-        NodeResponse response =
-                queue.send("restore", Map.of("restore", restoreId, "first", first, "messages", messages));
-        isMissing = response.status() == QueueBackupClient.GONE;
-        error = QueueBackupClient.errorOf(response, "restored");
-        restoredCount = isMissing ? 0 : response.body().path("restored").asLong(restoredCount);
-        queueLength = response.body().path("held").asLong(queueLength);
+        Response result = queue.send("restore", Map.of("restore", restoreId, "first", first, "messages", messages));
+        isMissing = result.status() == QueueBackupClient.GONE;
+        error = QueueBackupClient.errorOf(result, "restored");
+        restored = isMissing ? 0 : result.body().path("restored").asLong(restored);
+        queueLength = result.body().path("held").asLong(queueLength);
         return error.isEmpty();
     }
 
@@ -126,21 +123,21 @@ final class QueueRestorer {
         if (isAutoDeleted()) {
             return "Left out " + queue + ": it expired or was auto-deleted each time before it was filled";
         } else if (!isComplete()) {
-            return "Restored only " + restoredCount + " of " + savedQueue.messages() + " messages of " + queue + ": "
+            return "Restored only " + restored + " of " + saved.messages() + " messages of " + queue + ": "
                     + failureReason();
         }
-        String summary = "Restored " + restoredCount + " messages of " + queue;
-        return queueLength >= restoredCount
+        String summary = "Restored " + restored + " messages of " + queue;
+        return queueLength >= restored
                 ? summary
                 : summary + ". It holds " + queueLength + " now: the others have expired, were due, or were taken";
     }
 
     JsonNode toJson() {
         ObjectNode json = ValueFormatter.newObject()
-                .put("vhost", savedQueue.vhost())
-                .put("name", savedQueue.name())
-                .put("saved", savedQueue.messages())
-                .put("restored", restoredCount)
+                .put("vhost", saved.vhost())
+                .put("name", saved.name())
+                .put("saved", saved.messages())
+                .put("restored", restored)
                 .put("held", queueLength);
         return isComplete() ? json : json.put("error", failureReason());
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the secret that signs requests, from the command line or from the same variables that the nodes use. */
-public record ClusterSecret(Map<String, String> environment, Map<String, String> options) {
+public record ClusterSecret(Map<String, String> env, Map<String, String> options) {
     private static final String COOKIE_OPTION = "erlang-cookie";
 
     public String read() {
@@ -19,7 +19,7 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
         }
         Path file = secretFile();
         try {
-            return (file == null ? secretFromEnvironment() : Files.readString(file)).strip();
+            return (file == null ? secretFromEnv() : Files.readString(file)).strip();
         } catch (IOException e) {
             throw new CtlException(
                     CtlException.UNAVAILABLE,
@@ -37,24 +37,24 @@ public record ClusterSecret(Map<String, String> environment, Map<String, String>
         if (file != null) {
             return "the file " + file.toAbsolutePath() + (Files.isReadable(file) ? "" : ", which cannot be read");
         }
-        if (!secretFromEnvironment().startsWith(Cookie.secret(""))) {
+        if (!secretFromEnv().startsWith(Cookie.secret(""))) {
             return "the variable LEVERET_SECRET";
         }
-        return environment.keySet().stream()
+        return env.keySet().stream()
                 .filter(name -> name.matches("RABBITMQ_ERL(ANG)?_COOKIE(_FILE)?"))
                 .min(Comparator.naturalOrder())
                 .map(name -> "the variable " + name)
                 .orElse("-setcookie in the arguments for Erlang, or else the file .erlang.cookie in LEVERET_STATE_DIR");
     }
 
-    private String secretFromEnvironment() {
-        return environment.getOrDefault("LEVERET_SECRET", "");
+    private String secretFromEnv() {
+        return env.getOrDefault("LEVERET_SECRET", "");
     }
 
     private @Nullable Path secretFile() {
-        String name = environment.getOrDefault("LEVERET_SECRET_FILE", "").strip();
+        String name = env.getOrDefault("LEVERET_SECRET_FILE", "").strip();
         if (name.isEmpty()) {
-            return secretFromEnvironment().isBlank() ? Path.of(".leveret/secret") : null;
+            return secretFromEnv().isBlank() ? Path.of(".leveret/secret") : null;
         }
         return Path.of(name);
     }

@@ -25,36 +25,36 @@ public final class ControlClient {
     private static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
 
     private final NodeAddress address;
-    private final Supplier<String> secretSupplier;
-    private final boolean isTlsRequired;
+    private final Supplier<String> secret;
+    private final boolean requireTls;
     private final int timeoutMillis;
     private final NamesToEscape namesToEscape;
     private @Nullable SignedClient signedClient;
 
     /**
-     * @param secretSupplier evaluated on the first request, because some commands need no node
+     * @param secret evaluated on the first request, because some commands need no node
      * @param timeoutMillis the response timeout; 0 means no limit
      */
     public ControlClient(
             NodeAddress address,
-            Supplier<String> secretSupplier,
-            boolean isTlsRequired,
+            Supplier<String> secret,
+            boolean requireTls,
             int timeoutMillis,
             NamesToEscape namesToEscape) {
         this.namesToEscape = namesToEscape;
         this.address = address;
-        this.secretSupplier = secretSupplier;
-        this.isTlsRequired = isTlsRequired;
+        this.secret = secret;
+        this.requireTls = requireTls;
         this.timeoutMillis = timeoutMillis;
     }
 
     public ControlClient withoutTimeout() {
-        return new ControlClient(address, secretSupplier, isTlsRequired, 0, namesToEscape);
+        return new ControlClient(address, secret, requireTls, 0, namesToEscape);
     }
 
     /** Returns a client for another node of the cluster. */
-    public ControlClient forNode(NodeAddress otherAddress) {
-        return new ControlClient(otherAddress, secretSupplier, isTlsRequired, timeoutMillis, namesToEscape);
+    public ControlClient forNode(NodeAddress other) {
+        return new ControlClient(other, secret, requireTls, timeoutMillis, namesToEscape);
     }
 
     public NamesToEscape namesToEscape() {
@@ -62,7 +62,7 @@ public final class ControlClient {
     }
 
     /** A node's response, with the node's control API version and the request path. */
-    public record NodeResponse(int status, JsonNode body, int version, String path) {
+    public record Response(int status, JsonNode body, int version, String path) {
         public boolean isOk() {
             return status < 300;
         }
@@ -131,14 +131,14 @@ public final class ControlClient {
     }
 
     /** @param body a tree, a map or a list, which is sent as JSON */
-    public NodeResponse request(String method, String path, @Nullable Object body) {
+    public Response request(String method, String path, @Nullable Object body) {
         return request(method, path, body, "");
     }
 
     /** @param reason sent to the clients whose connections the request closes; may be empty */
-    public NodeResponse request(String method, String path, @Nullable Object body, String reason) {
+    public Response request(String method, String path, @Nullable Object body, String reason) {
         byte[] bytes = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
-        NodeResponse response;
+        Response response;
         try {
             response = send(method, path, bytes, reason);
         } catch (SocketTimeoutException e) {
@@ -160,7 +160,7 @@ public final class ControlClient {
     }
 
     /** Returns the response if it is successful, and throws otherwise. */
-    public static NodeResponse requireOk(NodeResponse response) {
+    public static Response requireOk(Response response) {
         if (response.isOk()) {
             return response;
         }
@@ -178,25 +178,22 @@ public final class ControlClient {
                                 : ""));
     }
 
-    private NodeResponse send(String method, String path, byte[] body, String reason) throws IOException {
+    private Response send(String method, String path, byte[] body, String reason) throws IOException {
         ControlRequest request = ControlRequest.of(
                         address.authority(), method, "/control" + path, body, Duration.ofMillis(timeoutMillis))
                 .withHeaders(reason.isEmpty() ? Map.of() : Map.of("X-Reason", reason));
-        ControlResponse rawResponse = signedClient().send(request, UrlTransport::send);
-        return new NodeResponse(
-                rawResponse.status(),
-                parseOrMissing(rawResponse.body()),
-                ControlVersion.of(rawResponse.header(ControlVersion.HEADER)),
-                path);
+        ControlResponse raw = signedClient().send(request, UrlTransport::send);
+        return new Response(
+                raw.status(), parseOrMissing(raw.body()), ControlVersion.of(raw.header(ControlVersion.HEADER)), path);
     }
 
     private synchronized SignedClient signedClient() {
         if (signedClient == null) {
             signedClient = new SignedClient(
-                    new ControlSignature(secretSupplier.get()),
+                    new ControlSignature(secret.get()),
                     System::currentTimeMillis,
                     new SecureRandom()::nextBytes,
-                    isTlsRequired);
+                    requireTls);
         }
         return signedClient;
     }

@@ -113,7 +113,7 @@ public final class Json {
             writeMembers(out, map.entrySet());
         } else if (value instanceof Iterable<?> elements) {
             out.writeStartArray();
-            elements.forEach(each -> write(out, each));
+            elements.forEach(element -> write(out, element));
             out.writeEndArray();
         } else if (value instanceof String text) {
             out.writeString(text);

@@ -28,10 +28,10 @@ public record NodeAddress(String node, String host, int port) {
     private static final Pattern HOST_AND_PORT = Pattern.compile("([^/\\s]+):([0-9]+)");
 
     /** @param nodeName the name of the node, with or without {@code @host} */
-    public static NodeAddress of(String nodeName, Map<String, String> environment) {
-        String localNode = environment.getOrDefault("LEVERET_NODE_NAME", "");
+    public static NodeAddress of(String nodeName, Map<String, String> env) {
+        String localNode = env.getOrDefault("LEVERET_NODE_NAME", "");
         String name = localNode.startsWith(nodeName + "@") ? localNode : nodeName;
-        String control = environment.get("LEVERET_CONTROL");
+        String control = env.get("LEVERET_CONTROL");
         String node = name.contains("@") ? name : name + "@localhost";
         if (control != null && !control.isBlank()) {
             Matcher address = HOST_AND_PORT.matcher(control.strip());
@@ -42,15 +42,14 @@ public record NodeAddress(String node, String host, int port) {
             }
             return new NodeAddress(node, address.group(1), parsePort(address.group(2)));
         }
-        for (MemberAddress member : members(environment)) {
+        for (MemberAddress member : members(env)) {
             String memberName = member.name().value();
             if (memberName.equals(name) || memberName.startsWith(name + "@")) {
                 return new NodeAddress(memberName, member.host(), member.controlPort());
             }
         }
         if (name.equals(localNode)) {
-            return new NodeAddress(
-                    localNode, environment.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), DEFAULT_PORT);
+            return new NodeAddress(localNode, env.getOrDefault("LEVERET_CLUSTER_INTERFACE", LOOPBACK), DEFAULT_PORT);
         }
         String host = node.substring(node.indexOf('@') + 1);
         if (host.equals("localhost")) {
@@ -65,9 +64,9 @@ public record NodeAddress(String node, String host, int port) {
         return (isBareIpv6 ? "[" + host + "]" : host) + ":" + port;
     }
 
-    private static List<MemberAddress> members(Map<String, String> environment) {
+    private static List<MemberAddress> members(Map<String, String> env) {
         try {
-            return MemberAddress.parseAll(environment.getOrDefault("LEVERET_INITIAL_MEMBERS", ""));
+            return MemberAddress.parseAll(env.getOrDefault("LEVERET_INITIAL_MEMBERS", ""));
         } catch (IllegalArgumentException e) {
             throw new CtlException(CtlException.USAGE, "Error: LEVERET_INITIAL_MEMBERS: " + e.getMessage());
         }

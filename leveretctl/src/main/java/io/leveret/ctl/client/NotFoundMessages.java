@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /** Describes the missing object of an HTTP 404, whose reason is often just RabbitMQ's "Not Found". Deterministic. */
 final class NotFoundMessages {
     /** Vhost-scoped object kinds, keyed by the first path segment. The vhost and name follow that segment. */
-    private static final Map<String, String> VHOST_SCOPED_KINDS = Map.of(
+    private static final Map<String, String> VHOST_KINDS = Map.of(
             "queues", "queue", "exchanges", "exchange", "policies", "policy", "operator-policies", "operator policy");
     /** Cluster-wide object kinds, keyed by the first path segment. The name follows that segment. */
     private static final Map<String, String> GLOBAL_KINDS =
@@ -21,7 +21,7 @@ final class NotFoundMessages {
     static String describe(String path, String reason) {
         List<String> segments = Stream.of(path.replaceFirst("\\?.*", "").split("/"))
                 .skip(1)
-                .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
+                .map(segment -> URLDecoder.decode(segment, StandardCharsets.UTF_8))
                 .toList();
         boolean isVhostMissing = reason.equals("vhost_not_found");
         if (!isVhostMissing && !reason.equals("Not Found") && !reason.isEmpty()) {
@@ -29,11 +29,11 @@ final class NotFoundMessages {
         }
         if (segments.size() > 1) {
             String kind = segments.get(0);
-            if (VHOST_SCOPED_KINDS.containsKey(kind)) {
+            if (VHOST_KINDS.containsKey(kind)) {
                 return isVhostMissing || segments.size() == 2
                         ? "vhost '" + segments.get(1) + "' not found"
-                        : VHOST_SCOPED_KINDS.get(kind) + " '" + segments.get(2) + "' not found in vhost '"
-                                + segments.get(1) + "'";
+                        : VHOST_KINDS.get(kind) + " '" + segments.get(2) + "' not found in vhost '" + segments.get(1)
+                                + "'";
             } else if (GLOBAL_KINDS.containsKey(kind) && !isVhostMissing) {
                 return GLOBAL_KINDS.get(kind) + " '" + segments.get(1) + "' not found";
             }

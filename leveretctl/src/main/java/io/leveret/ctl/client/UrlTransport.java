@@ -21,28 +21,28 @@ final class UrlTransport {
     /** A timeout of 0 means no limit. */
     static ControlResponse send(ControlRequest request) throws IOException {
         int timeoutMillis = (int) request.timeout().toMillis();
-        HttpURLConnection connection =
+        HttpURLConnection conn =
                 (HttpURLConnection) request.reachableUri().toURL().openConnection();
         SSLContext tls = request.tls();
         if (tls != null) {
-            ((HttpsURLConnection) connection).setSSLSocketFactory(tls.getSocketFactory());
+            ((HttpsURLConnection) conn).setSSLSocketFactory(tls.getSocketFactory());
         }
-        connection.setConnectTimeout(
+        conn.setConnectTimeout(
                 timeoutMillis == 0 ? CONNECT_TIMEOUT_MILLIS : Math.min(timeoutMillis, CONNECT_TIMEOUT_MILLIS));
-        connection.setReadTimeout(timeoutMillis);
-        connection.setRequestMethod(request.method());
-        request.headers().forEach(connection::setRequestProperty);
+        conn.setReadTimeout(timeoutMillis);
+        conn.setRequestMethod(request.method());
+        request.headers().forEach(conn::setRequestProperty);
         if (request.body().length > 0) {
-            connection.setDoOutput(true);
-            connection.setFixedLengthStreamingMode(request.body().length);
-            try (OutputStream out = connection.getOutputStream()) {
+            conn.setDoOutput(true);
+            conn.setFixedLengthStreamingMode(request.body().length);
+            try (OutputStream out = conn.getOutputStream()) {
                 out.write(request.body());
             }
         }
-        int status = connection.getResponseCode();
-        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+        int status = conn.getResponseCode();
+        try (InputStream in = status < 400 ? conn.getInputStream() : conn.getErrorStream()) {
             return new ControlResponse(
-                    request.uri(), status, connection::getHeaderField, in == null ? new byte[0] : in.readAllBytes());
+                    request.uri(), status, conn::getHeaderField, in == null ? new byte[0] : in.readAllBytes());
         }
     }
 }

@@ -13,10 +13,8 @@ public final class Await {
     private Await() {}
 
     /** Returns the {@code --timeout} option in seconds, or the default if it is absent. */
-    public static int timeoutSeconds(Invocation invocation, int defaultSeconds) {
-        return invocation.has("timeout")
-                ? Integer.parseInt(invocation.options().getOrDefault("timeout", "0"))
-                : defaultSeconds;
+    public static int timeoutSeconds(Invocation call, int defaultSeconds) {
+        return call.has("timeout") ? Integer.parseInt(call.options().getOrDefault("timeout", "0")) : defaultSeconds;
     }
 
     public static void sleepSeconds(int seconds) {

@@ -65,23 +65,23 @@ public final class CommandLineParser {
     private CommandLineParser() {}
 
     /** The positional arguments and the options of a command line. Options are keyed by long name. */
-    public record ParsedCommandLine(List<String> positionals, Map<String, String> options) {}
+    public record ParsedArgs(List<String> positionals, Map<String, String> options) {}
 
     /** Returns the name of the command. Unrecognised options are ignored at this stage. */
-    public static String findVerbName(String[] arguments) {
+    public static String findVerbName(String[] args) {
         List<String> positionals = parseWith(
                         Stream.concat(GENERAL_OPTIONS.stream(), UNLISTED_OPTIONS.stream())
                                 .toList(),
                         true,
-                        arguments)
+                        args)
                 .positionals();
         return positionals.isEmpty() ? "" : positionals.get(0);
     }
 
     /** Parses the command line of a known command. */
-    public static ParsedCommandLine parse(Verb verb, String[] arguments) {
+    public static ParsedArgs parse(Verb verb, String[] args) {
         // An unsupported command must explain why it fails, regardless of its options.
-        ParsedCommandLine parsed = parseWith(acceptedOptions(verb), verb.group() == Group.UNSUPPORTED, arguments);
+        ParsedArgs parsed = parseWith(acceptedOptions(verb), verb.group() == Group.UNSUPPORTED, args);
         int count = parsed.positionals().size() - 1;
         checkNumber(parsed.options(), "priority");
         checkNumber(parsed.options(), "timeout");
@@ -94,9 +94,9 @@ public final class CommandLineParser {
         }
         if (count > verb.arguments().max()) {
             throw new UsageException(
-                    "Error (argument validation): too many arguments." + QuoteHint.of(String.join(" ", arguments)));
+                    "Error (argument validation): too many arguments." + QuoteHint.of(String.join(" ", args)));
         }
-        return new ParsedCommandLine(parsed.positionals().subList(1, count + 1), parsed.options());
+        return new ParsedArgs(parsed.positionals().subList(1, count + 1), parsed.options());
     }
 
     /** Returns the options listed in a verb's help, or only the general options if the verb is null. */
@@ -119,9 +119,9 @@ public final class CommandLineParser {
     }
 
     private static List<Option> notOverridden(List<Option> general, Verb verb) {
-        Set<String> verbOptionNames = verb.options().stream().map(Option::name).collect(Collectors.toSet());
+        Set<String> overridden = verb.options().stream().map(Option::name).collect(Collectors.toSet());
         return general.stream()
-                .filter(option -> !verbOptionNames.contains(option.name()))
+                .filter(option -> !overridden.contains(option.name()))
                 .toList();
     }
 
@@ -131,42 +131,41 @@ public final class CommandLineParser {
         return command;
     }
 
-    private static ParsedCommandLine parseWith(
-            List<Option> knownOptions, boolean isUnknownAllowed, String[] arguments) {
-        if (Stream.of(arguments).noneMatch(each -> each.startsWith("-"))) {
-            return new ParsedCommandLine(List.of(arguments), new LinkedHashMap<>());
+    private static ParsedArgs parseWith(List<Option> known, boolean allowUnknown, String[] args) {
+        if (Stream.of(args).noneMatch(arg -> arg.startsWith("-"))) {
+            return new ParsedArgs(List.of(args), new LinkedHashMap<>());
         }
-        PositionalParamSpec positionalSpec = PositionalParamSpec.builder()
+        PositionalParamSpec positionals = PositionalParamSpec.builder()
                 .arity("0..*")
                 .type(List.class)
                 .auxiliaryTypes(String.class)
                 .build();
-        CommandLine line = new CommandLine(commandSpec(knownOptions).addPositional(positionalSpec))
+        CommandLine line = new CommandLine(commandSpec(known).addPositional(positionals))
                 .setUnmatchedArgumentsAllowed(true)
                 .setOverwrittenOptionsAllowed(true)
                 .setTrimQuotes(false)
                 .setExpandAtFiles(false);
         try {
-            ParseResult result = line.parseArgs(arguments);
+            ParseResult result = line.parseArgs(args);
             Map<String, String> options = new LinkedHashMap<>();
-            for (OptionSpec each : result.matchedOptions()) {
+            for (OptionSpec arg : result.matchedOptions()) {
 
-                Object value = each.getValue();
+                Object value = arg.getValue();
                 if (!Boolean.FALSE.equals(value)) {
-                    options.put(each.longestName().substring(2), value instanceof String text ? text : "");
+                    options.put(arg.longestName().substring(2), value instanceof String text ? text : "");
                 }
             }
             for (String unmatched : result.unmatched()) {
-                if (knownOptions.stream()
+                if (known.stream()
                         .anyMatch(option -> !option.hasValue() && unmatched.equals("--no-" + option.name()))) {
                     options.remove(unmatched.substring("--no-".length()));
-                } else if (!isUnknownAllowed) {
+                } else if (!allowUnknown) {
                     throw invalidOption(unmatched, "");
                 }
             }
-            return new ParsedCommandLine(
+            return new ParsedArgs(
                     result.matchedPositionalsSet().stream()
-                            .flatMap(each -> each.originalStringValues().stream())
+                            .flatMap(arg -> arg.originalStringValues().stream())
                             .toList(),
                     options);
         } catch (CommandLine.ParameterException e) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  */
 public final class ControlCharacters {
     private static final Pattern CONTROL_CHARS = Pattern.compile("\\p{Cc}");
-    private static final Pattern NON_LAYOUT_CONTROL_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
+    private static final Pattern NON_LAYOUT_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
 
     private ControlCharacters() {}
 
@@ -33,7 +33,7 @@ public final class ControlCharacters {
             escaped = escaped.replace(name, escapeCell(name));
         }
         // JSON may contain DEL and above unescaped, so use an escape for them that is also valid in JSON.
-        return NON_LAYOUT_CONTROL_CHARS
+        return NON_LAYOUT_CHARS
                 .matcher(escaped)
                 .replaceAll(match -> escape(match.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", match.group()));
     }

@@ -39,7 +39,7 @@ public final class Help {
     public static String of(Verb verb, String program) {
         String columns = verb.arguments().columns().stream()
                 .sorted()
-                .map(each -> "  " + each + "\n")
+                .map(column -> "  " + column + "\n")
                 .collect(Collectors.joining());
         return section("Usage", verb.usageLine(program) + "\n\n" + verb.summary() + ".\n")
                 + section("Options", table(verb.options()))
@@ -52,10 +52,9 @@ public final class Help {
     }
 
     private static String table(List<Option> options) {
-        CommandSpec command = CommandLineParser.commandSpec(options);
-        command.parser().separator(" ");
-        command.usageMessage().sortOptions(false).width(WIDTH).longOptionsMaxWidth(MAX_OPTION_WIDTH);
-        return new CommandLine.Help(command, CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
-                .optionList();
+        CommandSpec cmd = CommandLineParser.commandSpec(options);
+        cmd.parser().separator(" ");
+        cmd.usageMessage().sortOptions(false).width(WIDTH).longOptionsMaxWidth(MAX_OPTION_WIDTH);
+        return new CommandLine.Help(cmd, CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF)).optionList();
     }
 }

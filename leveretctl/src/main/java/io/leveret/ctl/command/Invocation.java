@@ -16,28 +16,28 @@ import tools.jackson.databind.node.ObjectNode;
  * A parsed invocation of a command, with its arguments, options, client and output streams.
  *
  * @param program the name under which the program was invoked
- * @param arguments the positional arguments
+ * @param args the positional arguments
  * @param options the options by long name, without dashes; a flag has an empty value
- * @param environment the environment, including the variables derived from RabbitMQ's settings
- * @param rawEnvironment the environment without the derived variables
+ * @param env the environment, including the variables derived from RabbitMQ's settings
+ * @param rawEnv the environment without the derived variables
  */
 public record Invocation(
         String program,
-        List<String> arguments,
+        List<String> args,
         Map<String, String> options,
         ControlClient client,
         PrintStream out,
         PrintStream err,
-        Map<String, String> environment,
-        Map<String, String> rawEnvironment) {
+        Map<String, String> env,
+        Map<String, String> rawEnv) {
     private static final String DEFAULT_VHOST = "/";
 
     Invocation withOutput(PrintStream newOut) {
-        return new Invocation(program, arguments, options, client, newOut, err, environment, rawEnvironment);
+        return new Invocation(program, args, options, client, newOut, err, env, rawEnv);
     }
 
-    public String argument(int index) {
-        return arguments.get(index);
+    public String arg(int index) {
+        return args.get(index);
     }
 
     public boolean has(String option) {
@@ -72,9 +72,9 @@ public record Invocation(
 
     /** Resolves the address of another node that is named in an argument. */
     public NodeAddress addressOf(String nodeName) {
-        Map<String, String> lookupEnvironment = new HashMap<>(environment);
-        lookupEnvironment.remove("LEVERET_CONTROL");
-        return NodeAddress.of(nodeName, lookupEnvironment);
+        Map<String, String> lookupEnv = new HashMap<>(env);
+        lookupEnv.remove("LEVERET_CONTROL");
+        return NodeAddress.of(nodeName, lookupEnv);
     }
 
     /** Whether the output is a human-readable table. The other formats contain only data. */
@@ -155,7 +155,7 @@ public record Invocation(
     }
 
     /** Sends a request to the target node, and returns its response whatever the status. */
-    public ControlClient.NodeResponse request(String method, String path, @Nullable Object body) {
+    public ControlClient.Response request(String method, String path, @Nullable Object body) {
         return client.request(method, path, body);
     }
 

@@ -19,33 +19,32 @@ public final class Listing {
     private static final String LINE_DRAWING_ON = "\u001b(0";
     private static final String LINE_DRAWING_OFF = "\u001b(B";
 
-    private final Invocation invocation;
+    private final Invocation call;
     private final List<String> columns;
     private final List<List<JsonNode>> rows = new ArrayList<>();
     private boolean includeHeader = true;
 
-    public Listing(Invocation invocation, List<String> columns) {
-        this.invocation = invocation;
+    public Listing(Invocation call, List<String> columns) {
+        this.call = call;
         this.columns = columns;
     }
 
     /** Parses the requested columns, given as separate arguments or comma-separated. Rejects unknown columns. */
-    public static List<String> requestedColumns(
-            Invocation invocation, List<String> defaultColumns, Set<String> knownColumns) {
-        List<String> requested = invocation.arguments().stream()
-                .flatMap(argument -> List.of(argument.split("[,\\s]+")).stream())
+    public static List<String> requestedColumns(Invocation call, List<String> defaults, Set<String> known) {
+        List<String> requested = call.args().stream()
+                .flatMap(arg -> List.of(arg.split("[,\\s]+")).stream())
                 .filter(column -> !column.isEmpty())
                 .distinct()
                 .toList();
         List<String> unknown = requested.stream()
-                .filter(column -> !knownColumns.contains(column))
+                .filter(column -> !known.contains(column))
                 .sorted()
                 .toList();
         if (!unknown.isEmpty()) {
             throw new UsageException(
                     "Error (argument validation): Info key(s) " + String.join(",", unknown) + " are not supported");
         }
-        return requested.isEmpty() ? defaultColumns : requested;
+        return requested.isEmpty() ? defaults : requested;
     }
 
     /** Adds a row whose values are keyed by column name. */
@@ -81,9 +80,9 @@ public final class Listing {
     }
 
     private void print(boolean isList) {
-        switch (invocation.formatter()) {
+        switch (call.formatter()) {
             case "json" -> printJson(isList);
-            case "json_stream" -> rows.forEach(row -> invocation.printRow(json(row)));
+            case "json_stream" -> rows.forEach(row -> call.printRow(json(row)));
             case "csv" -> printCsv();
             case "pretty_table" -> printPretty();
             default -> printTable(isList);
@@ -91,20 +90,20 @@ public final class Listing {
     }
 
     private boolean hasHeader() {
-        return includeHeader && !invocation.has("no-table-headers") && !invocation.has("silent");
+        return includeHeader && !call.has("no-table-headers") && !call.has("silent");
     }
 
     private void printTable(boolean isList) {
         if (rows.isEmpty()) {
             if (isList) {
-                invocation.printRow("");
+                call.printRow("");
             }
             return;
         }
         if (hasHeader()) {
-            invocation.printRow(String.join("\t", columns));
+            call.printRow(String.join("\t", columns));
         }
-        rows.forEach(row -> invocation.printRow(row.stream()
+        rows.forEach(row -> call.printRow(row.stream()
                 .map(ValueFormatter::toPlainText)
                 .map(ControlCharacters::escapeCell)
                 .collect(Collectors.joining("\t"))));
@@ -115,9 +114,9 @@ public final class Listing {
             return;
         }
         if (hasHeader()) {
-            invocation.printRow(columns.stream().map(Listing::quote).collect(Collectors.joining(",")));
+            call.printRow(columns.stream().map(Listing::quote).collect(Collectors.joining(",")));
         }
-        rows.forEach(row -> invocation.printRow(row.stream()
+        rows.forEach(row -> call.printRow(row.stream()
                 .map(value -> quote(escapeFormula(ValueFormatter.toPlainText(value))))
                 .collect(Collectors.joining(","))));
     }
@@ -134,25 +133,24 @@ public final class Listing {
 
     private void printJson(boolean isList) {
         if (rows.isEmpty() && isList) {
-            invocation.printRow("[]");
+            call.printRow("[]");
             return;
         }
-        invocation.printRow("[");
+        call.printRow("[");
         String separator = "";
         for (List<JsonNode> row : rows) {
-            invocation.printRow(separator + json(row));
+            call.printRow(separator + json(row));
             separator = ",";
         }
-        invocation.printRow("]");
+        call.printRow("]");
     }
 
     private String json(List<JsonNode> row) {
-        List<String> members = new ArrayList<>();
+        List<String> pairs = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            members.add(
-                    ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + ValueFormatter.toJson(row.get(i)));
+            pairs.add(ControlClient.JSON.writeValueAsString(columns.get(i)) + ":" + ValueFormatter.toJson(row.get(i)));
         }
-        return "{" + String.join(",", members) + "}";
+        return "{" + String.join(",", pairs) + "}";
     }
 
     /** Prints a table with the terminal's line-drawing characters. */
@@ -176,7 +174,7 @@ public final class Listing {
                             .max()
                             .orElse(0));
         }
-        invocation.out().println(horizontalRule(widths, "l", "w", "k"));
+        call.out().println(horizontalRule(widths, "l", "w", "k"));
         StringBuilder header = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             header.append(verticalBar())
@@ -185,23 +183,23 @@ public final class Listing {
                     .append("\u001b[0m");
             header.append(" ".repeat(widths[i] - columns.get(i).length() + 1));
         }
-        invocation.out().println(header + verticalBar());
+        call.out().println(header + verticalBar());
         for (List<String> row : cells) {
-            invocation.out().println(horizontalRule(widths, "t", "n", "u"));
+            call.out().println(horizontalRule(widths, "t", "n", "u"));
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < widths.length; i++) {
                 line.append(verticalBar()).append(' ').append(row.get(i));
                 line.append(" ".repeat(widths[i] - displayWidth(row.get(i)) + 1));
             }
-            invocation.out().println(line + verticalBar());
+            call.out().println(line + verticalBar());
         }
-        invocation.out().println(horizontalRule(widths, "m", "v", "j"));
+        call.out().println(horizontalRule(widths, "m", "v", "j"));
     }
 
     /** Returns the display width: two cells for East Asian characters and emoji, and none for combining marks. */
     private static int displayWidth(String text) {
         return text.codePoints()
-                .map(each -> Character.getType(each) == Character.NON_SPACING_MARK ? 0 : isWide(each) ? 2 : 1)
+                .map(cp -> Character.getType(cp) == Character.NON_SPACING_MARK ? 0 : isWide(cp) ? 2 : 1)
                 .sum();
     }
 

@@ -8,21 +8,21 @@ import picocli.CommandLine.Model.OptionSpec;
  * An option of a verb. It is converted to picocli's {@link OptionSpec} only when the verb is invoked, because all verbs
  * are declared on every start.
  *
- * @param spellings the option's names, long form first
+ * @param names the option's names, long form first
  * @param label the placeholder of its value, such as {@code <vhost>}; empty for a flag
  * @param hasEffect false for an option of rabbitmqctl that is accepted with a warning
  */
-public record Option(List<String> spellings, String label, String description, boolean hasEffect) {
+public record Option(List<String> names, String label, String description, boolean hasEffect) {
     /** The option for verbs that are scoped to a vhost. Other verbs accept it with a warning. */
     public static final Option VHOST =
             withValue("--vhost", "<vhost>", "The virtual host to use").withAlias("-p");
 
-    public static Option flag(String spelling, String description) {
-        return withValue(spelling, "", description);
+    public static Option flag(String name, String description) {
+        return withValue(name, "", description);
     }
 
-    public static Option withValue(String spelling, String label, String description) {
-        return new Option(List.of(spelling), label, description, true);
+    public static Option withValue(String name, String label, String description) {
+        return new Option(List.of(name), label, description, true);
     }
 
     /**
@@ -30,19 +30,18 @@ public record Option(List<String> spellings, String label, String description, b
      *
      * @param label empty for a flag
      */
-    public static Option ignored(String spelling, String label) {
-        return new Option(List.of(spelling), label, "No effect; accepted for compatibility with RabbitMQ", false);
+    public static Option ignored(String name, String label) {
+        return new Option(List.of(name), label, "No effect; accepted for compatibility with RabbitMQ", false);
     }
 
     /** Returns a copy with an additional spelling. */
-    public Option withAlias(String spelling) {
-        return new Option(
-                Stream.concat(spellings.stream(), Stream.of(spelling)).toList(), label, description, hasEffect);
+    public Option withAlias(String alias) {
+        return new Option(Stream.concat(names.stream(), Stream.of(alias)).toList(), label, description, hasEffect);
     }
 
     /** Returns the long spelling without dashes, which is the option's key in {@link Invocation}. */
     public String name() {
-        return spellings.get(0).substring(2);
+        return names.get(0).substring(2);
     }
 
     public boolean hasValue() {
@@ -50,11 +49,11 @@ public record Option(List<String> spellings, String label, String description, b
     }
 
     String synopsis() {
-        return "[" + spellings.get(0) + (hasValue() ? " " + label : "") + "]";
+        return "[" + names.get(0) + (hasValue() ? " " + label : "") + "]";
     }
 
     OptionSpec spec() {
-        return OptionSpec.builder(spellings.toArray(String[]::new))
+        return OptionSpec.builder(names.toArray(String[]::new))
                 .type(hasValue() ? String.class : boolean.class)
                 .paramLabel(hasValue() ? label : "<" + name() + ">")
                 .description(description)

@@ -12,24 +12,24 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Formats values for listings. */
 public final class ValueFormatter {
-    public static final JsonNodeFactory NODE_FACTORY = JsonNodeFactory.instance;
+    public static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private ValueFormatter() {}
 
     public static ObjectNode newObject() {
-        return NODE_FACTORY.objectNode();
+        return NODES.objectNode();
     }
 
     public static JsonNode toNode(@Nullable String text) {
-        return NODE_FACTORY.stringNode(text == null ? "" : text);
+        return NODES.stringNode(text == null ? "" : text);
     }
 
     public static JsonNode toNode(long number) {
-        return NODE_FACTORY.numberNode(number);
+        return NODES.numberNode(number);
     }
 
     public static JsonNode toNode(List<String> strings) {
-        var array = NODE_FACTORY.arrayNode();
+        var array = NODES.arrayNode();
         strings.forEach(array::add);
         return array;
     }
@@ -70,11 +70,10 @@ public final class ValueFormatter {
     }
 
     private static JsonNode toTypedTable(JsonNode object) {
-        var rows = NODE_FACTORY.arrayNode();
+        var rows = NODES.arrayNode();
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
             JsonNode value = entry.getValue();
-            rows.add(NODE_FACTORY
-                    .arrayNode()
+            rows.add(NODES.arrayNode()
                     .add(entry.getKey())
                     .add(typeName(value))
                     .add(value.isObject() ? toTypedTable(value) : value));

@@ -30,7 +30,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
     @FunctionalInterface
     public interface Action {
         /** Runs the command and prints its output. Throws an exception if it fails. */
-        void run(Invocation invocation);
+        void run(Invocation call);
     }
 
     /** Creates a command with no arguments and no options of its own. */
@@ -80,17 +80,15 @@ public record Verb(String name, Group group, String summary, Arguments arguments
      * Runs the command. In JSON mode, prints a success object if there was no other output, except for streaming
      * commands.
      */
-    public void run(Invocation invocation) {
-        if (!invocation.isJson()
-                || options.stream().anyMatch(option -> option.name().equals("duration"))) {
-            action.run(invocation);
+    public void run(Invocation call) {
+        if (!call.isJson() || options.stream().anyMatch(option -> option.name().equals("duration"))) {
+            action.run(call);
             return;
         }
-        TrackingOutputStream trackedOut = new TrackingOutputStream(invocation.out());
-        action.run(invocation.withOutput(new PrintStream(trackedOut, false, StandardCharsets.UTF_8)));
+        TrackingOutputStream trackedOut = new TrackingOutputStream(call.out());
+        action.run(call.withOutput(new PrintStream(trackedOut, false, StandardCharsets.UTF_8)));
         if (!trackedOut.hasOutput) {
-            invocation.print(
-                    ValueFormatter.newObject().put("node", invocation.node()).put("result", "ok"));
+            call.print(ValueFormatter.newObject().put("node", call.node()).put("result", "ok"));
         }
     }
 

@@ -59,7 +59,7 @@ record ClusterDirectory(Path path) {
     }
 
     boolean isWitness(LocalNode node) {
-        return Files.exists(processDirectory(node.name()).resolve("witness"));
+        return Files.exists(processDir(node.name()).resolve("witness"));
     }
 
     /** Adds a node with the lowest free number. */
@@ -67,12 +67,12 @@ record ClusterDirectory(Path path) {
         List<LocalNode> existing = nodes();
         LocalNode node = IntStream.rangeClosed(1, LocalNode.MAX_NUMBER)
                 .mapToObj(LocalNode::new)
-                .filter(each -> !existing.contains(each))
+                .filter(candidate -> !existing.contains(candidate))
                 .findFirst()
                 .orElseThrow(() -> new LocalCommandException("a local cluster can have at most 9 nodes"));
-        Files.createDirectories(processDirectory(node.name()));
+        Files.createDirectories(processDir(node.name()));
         if (isWitness) {
-            Files.writeString(processDirectory(node.name()).resolve("witness"), "");
+            Files.writeString(processDir(node.name()).resolve("witness"), "");
         }
         if (!Files.deleteIfExists(removalMarker(node))) {
             writeNodeCount(node.number());
@@ -81,48 +81,46 @@ record ClusterDirectory(Path path) {
     }
 
     void markRemoved(LocalNode node) throws IOException {
-        Files.createDirectories(removedDirectory());
+        Files.createDirectories(removedDir());
         Files.writeString(removalMarker(node), "");
     }
 
-    Path removedDirectory() {
+    Path removedDir() {
         return path.resolve("removed");
     }
 
     private Path removalMarker(LocalNode node) {
-        return removedDirectory().resolve(Integer.toString(node.number()));
+        return removedDir().resolve(Integer.toString(node.number()));
     }
 
-    Path processDirectory(String process) {
+    Path processDir(String process) {
         return path.resolve(process);
     }
 
     Path logFile(String process) {
-        return processDirectory(process).resolve("node.log");
+        return processDir(process).resolve("node.log");
     }
 
     /**
      * Returns the cluster secret's file. The first call writes it, with the secret from the environment or a random
      * one.
      */
-    Path ensureSecretFile(Map<String, String> environment) throws IOException {
-        String configuredSecret = environment.getOrDefault("LEVERET_SECRET", "").strip();
-        String configuredFile = environment.getOrDefault("LEVERET_SECRET_FILE", "");
+    Path ensureSecretFile(Map<String, String> env) throws IOException {
+        String configured = env.getOrDefault("LEVERET_SECRET", "").strip();
+        String configuredFile = env.getOrDefault("LEVERET_SECRET_FILE", "");
         if (!configuredFile.isEmpty()) {
             if (!Files.isReadable(Path.of(configuredFile))) {
                 throw new LocalCommandException("LEVERET_SECRET_FILE: " + configuredFile + " cannot be read");
             }
-            configuredSecret = Files.readString(Path.of(configuredFile)).strip();
+            configured = Files.readString(Path.of(configuredFile)).strip();
         }
         Path file = path.resolve("secret");
         if (!Files.exists(file) || Files.size(file) == 0) {
             byte[] random = new byte[SECRET_BYTES];
             new SecureRandom().nextBytes(random);
-            Files.writeString(
-                    file, configuredSecret.isEmpty() ? Base64.getEncoder().encodeToString(random) : configuredSecret);
+            Files.writeString(file, configured.isEmpty() ? Base64.getEncoder().encodeToString(random) : configured);
         }
-        if (!configuredSecret.isEmpty()
-                && !configuredSecret.equals(Files.readString(file).strip())) {
+        if (!configured.isEmpty() && !configured.equals(Files.readString(file).strip())) {
             throw new LocalCommandException("the cluster in " + path + " has another secret than LEVERET_SECRET_FILE or"
                     + " LEVERET_SECRET. Unset these, or use another --data");
         }
@@ -130,18 +128,18 @@ record ClusterDirectory(Path path) {
     }
 
     /** Lists a directory sorted by name. Returns an empty list if it does not exist. */
-    static List<Path> entries(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+    static List<Path> entries(Path dir) throws IOException {
+        if (!Files.isDirectory(dir)) {
             return List.of();
         }
-        try (Stream<Path> paths = Files.list(directory)) {
+        try (Stream<Path> paths = Files.list(dir)) {
             return paths.sorted().toList();
         }
     }
 
-    static void deleteTree(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> paths = Files.walk(directory)) {
+    static void deleteTree(Path dir) throws IOException {
+        if (Files.exists(dir)) {
+            try (Stream<Path> paths = Files.walk(dir)) {
                 for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(path);
                 }

@@ -35,10 +35,10 @@ record Installation(Path home, Path lib) {
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
         // Skip the admin's class data archive, which takes longer to create than it saves over several starts.
-        Path adminDirectory = unpack(
+        Path adminDir = unpack(
                 "admin-ui",
                 "admin-",
-                (jar, directory) -> List.of(
+                (jar, dir) -> List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Djarmode=tools",
@@ -49,15 +49,15 @@ record Installation(Path home, Path lib) {
                         "--application-filename",
                         "admin-ui.jar",
                         "--destination",
-                        directory));
-        Path nodeDirectory = unpack("node-service", "node-", (jar, directory) -> {
+                        dir));
+        Path nodeDir = unpack("node-service", "node-", (jar, dir) -> {
             out.println("preparing this build for fast starts, which takes a minute or two …");
-            return List.of(script("prepare-node").toString(), jar, directory);
+            return List.of(script("prepare-node").toString(), jar, dir);
         });
         for (Path path : isInUse ? List.<Path>of() : ClusterDirectory.entries(lib)) {
             if (path.getFileName().toString().matches("(node|admin)-\\d+")
-                    && !path.equals(nodeDirectory)
-                    && !path.equals(adminDirectory)) {
+                    && !path.equals(nodeDir)
+                    && !path.equals(adminDir)) {
                 ClusterDirectory.deleteTree(path);
             }
         }
@@ -71,20 +71,20 @@ record Installation(Path home, Path lib) {
     private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
             throws IOException {
         Path jar = findPackagedJar(module);
-        Path directory = lib.resolve(prefix + checksum(jar));
+        Path dir = lib.resolve(prefix + checksum(jar));
         Path link = lib.resolve(module + ".jar");
-        Path target = lib.relativize(directory).resolve(link.getFileName());
+        Path target = lib.relativize(dir).resolve(link.getFileName());
         if (!Files.isSymbolicLink(link) || !Files.readSymbolicLink(link).equals(target) || !Files.exists(link)) {
-            Process process = new ProcessBuilder(command.apply(jar.toString(), directory.toString()))
+            Process process = new ProcessBuilder(command.apply(jar.toString(), dir.toString()))
                     .inheritIO()
                     .start();
             if (process.onExit().join().exitValue() != 0) {
-                throw new LocalCommandException(jar + " cannot be unpacked into " + directory);
+                throw new LocalCommandException(jar + " cannot be unpacked into " + dir);
             }
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, target);
         }
-        return directory;
+        return dir;
     }
 
     private Path findPackagedJar(String module) throws IOException {

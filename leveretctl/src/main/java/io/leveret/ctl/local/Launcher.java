@@ -20,28 +20,28 @@ import java.util.stream.Collectors;
 final class Launcher {
     static final String ADMIN = "admin";
     private static final int ADMIN_PORT = 15672;
-    private static final int READY_TIMEOUT_SECONDS = 120;
+    private static final int READY_SECONDS = 120;
     private static final int PORT_RELEASE_TIMEOUT_SECONDS = 2;
     private static final int TAIL_BYTES = 16_384;
     private static final int TAIL_LINES = 5;
 
-    private final ClusterDirectory directory;
-    private final ProcessManager processManager;
+    private final ClusterDirectory dir;
+    private final ProcessManager processes;
     private final Installation installation;
     private final SavedEnvironment settings;
     private final Path secretFile;
 
     /** The exit status of a command, and its combined standard output and error. */
-    record CommandResult(int status, String output) {}
+    record Result(int status, String output) {}
 
     Launcher(
-            ClusterDirectory directory,
-            ProcessManager processManager,
+            ClusterDirectory dir,
+            ProcessManager processes,
             Installation installation,
             SavedEnvironment settings,
             Path secretFile) {
-        this.directory = directory;
-        this.processManager = processManager;
+        this.dir = dir;
+        this.processes = processes;
         this.installation = installation;
         this.settings = settings;
         this.secretFile = secretFile;
@@ -49,48 +49,48 @@ final class Launcher {
 
     /** Starts the node, unless it is already running. */
     void launch(LocalNode node) throws IOException {
-        Map<String, String> variables = new HashMap<>();
-        if (directory.isWitness(node)) {
-            variables.put("LEVERET_ROLE", "witness");
+        Map<String, String> env = new HashMap<>();
+        if (dir.isWitness(node)) {
+            env.put("LEVERET_ROLE", "witness");
         }
         if (!(setting("LEVERET_TLS_CERTIFICATE", "") + setting("LEVERET_TLS_KEYSTORE", "")).isEmpty()) {
-            variables.put("LEVERET_TLS_PORT", port("LEVERET_TLS_PORT", "5771", node));
+            env.put("LEVERET_TLS_PORT", port("LEVERET_TLS_PORT", "5771", node));
         }
         boolean hasMetricsTls = !setting("LEVERET_METRICS_TLS_PORT", "none").equals("none");
         if (hasMetricsTls) {
-            variables.put("LEVERET_METRICS_TLS_PORT", port("LEVERET_METRICS_TLS_PORT", "none", node));
+            env.put("LEVERET_METRICS_TLS_PORT", port("LEVERET_METRICS_TLS_PORT", "none", node));
         }
-        variables.put("LEVERET_METRICS_PORT", port("LEVERET_METRICS_PORT", hasMetricsTls ? "none" : "15692", node));
-        variables.put("LEVERET_STOMP_PORT", port("LEVERET_STOMP_PORT", "61613", node));
-        variables.put("LEVERET_STOMP_TLS_PORT", port("LEVERET_STOMP_TLS_PORT", "none", node));
-        variables.put("LEVERET_WEB_STOMP_PORT", port("LEVERET_WEB_STOMP_PORT", "15674", node));
-        variables.put("LEVERET_WEB_STOMP_TLS_PORT", port("LEVERET_WEB_STOMP_TLS_PORT", "none", node));
-        variables.put("LEVERET_NODE_NAME", node.fullName());
-        variables.put("LEVERET_LOG_FILE", directory.logFile(node.name()).toString());
-        variables.put(
+        env.put("LEVERET_METRICS_PORT", port("LEVERET_METRICS_PORT", hasMetricsTls ? "none" : "15692", node));
+        env.put("LEVERET_STOMP_PORT", port("LEVERET_STOMP_PORT", "61613", node));
+        env.put("LEVERET_STOMP_TLS_PORT", port("LEVERET_STOMP_TLS_PORT", "none", node));
+        env.put("LEVERET_WEB_STOMP_PORT", port("LEVERET_WEB_STOMP_PORT", "15674", node));
+        env.put("LEVERET_WEB_STOMP_TLS_PORT", port("LEVERET_WEB_STOMP_TLS_PORT", "none", node));
+        env.put("LEVERET_NODE_NAME", node.fullName());
+        env.put("LEVERET_LOG_FILE", dir.logFile(node.name()).toString());
+        env.put(
                 "LEVERET_INITIAL_MEMBERS",
-                directory.nodes().stream().map(LocalNode::memberEntry).collect(Collectors.joining(",")));
-        variables.put("LEVERET_AMQP_PORT", Integer.toString(node.amqpPort()));
-        variables.put("LEVERET_JAR", installation.nodeJar().toString());
+                dir.nodes().stream().map(LocalNode::memberEntry).collect(Collectors.joining(",")));
+        env.put("LEVERET_AMQP_PORT", Integer.toString(node.amqpPort()));
+        env.put("LEVERET_JAR", installation.nodeJar().toString());
         List<Integer> ports =
-                directory.isWitness(node) ? List.of(node.controlPort()) : List.of(node.controlPort(), node.amqpPort());
-        launch(node.name(), "run-node", ports, variables);
+                dir.isWitness(node) ? List.of(node.controlPort()) : List.of(node.controlPort(), node.amqpPort());
+        launch(node.name(), "run-node", ports, env);
     }
 
     /** Starts the admin, unless it is already running. */
     void launchAdmin() throws IOException {
-        List<LocalNode> brokers = directory.brokers();
-        Map<String, String> variables = new HashMap<>();
-        variables.put("LEVERET_ADMIN_PORT", Integer.toString(ADMIN_PORT));
-        variables.put(
+        List<LocalNode> brokers = dir.brokers();
+        Map<String, String> env = new HashMap<>();
+        env.put("LEVERET_ADMIN_PORT", Integer.toString(ADMIN_PORT));
+        env.put(
                 "LEVERET_NODES",
                 brokers.stream().map(node -> "127.0.0.1:" + node.controlPort()).collect(Collectors.joining(",")));
-        variables.put("LEVERET_JAR", installation.adminJar().toString());
+        env.put("LEVERET_JAR", installation.adminJar().toString());
         // Heap options in the JVM's own environment variables are meant for the nodes.
-        variables.put(
+        env.put(
                 "LEVERET_ADMIN_JAVA_OPTS",
                 "-Xms48m " + setting("LEVERET_ADMIN_JAVA_OPTS", setting("LEVERET_JAVA_OPTS", "-Xmx512m")));
-        if (launch(ADMIN, "run-admin", List.of(ADMIN_PORT), variables)) {
+        if (launch(ADMIN, "run-admin", List.of(ADMIN_PORT), env)) {
             Files.write(
                     adminNodesFile(),
                     brokers.stream()
@@ -101,12 +101,12 @@ final class Launcher {
 
     /** Returns the file that lists the numbers of the nodes that the admin was started with. */
     Path adminNodesFile() {
-        return directory.processDirectory(ADMIN).resolve("nodes");
+        return dir.processDir(ADMIN).resolve("nodes");
     }
 
-    private boolean launch(String name, String script, List<Integer> ports, Map<String, String> variables)
+    private boolean launch(String name, String script, List<Integer> ports, Map<String, String> env)
             throws IOException {
-        if (processManager.isRunning(name)) {
+        if (processes.isRunning(name)) {
             return false;
         }
         // Otherwise another cluster's responses would be mistaken for this one's.
@@ -116,10 +116,9 @@ final class Launcher {
                         name + " needs port " + port + ", which is in use. Stop the other cluster or program first");
             }
         }
-        variables.put(
-                "LEVERET_DATA", directory.processDirectory(name).resolve("data").toString());
-        variables.put("LEVERET_SECRET_FILE", secretFile.toString());
-        processManager.launch(name, installation.script(script), settings, variables);
+        env.put("LEVERET_DATA", dir.processDir(name).resolve("data").toString());
+        env.put("LEVERET_SECRET_FILE", secretFile.toString());
+        processes.launch(name, installation.script(script), settings, env);
         return true;
     }
 
@@ -139,12 +138,12 @@ final class Launcher {
     }
 
     boolean isReady(LocalNode node) {
-        return processManager.isRunning(node.name()) && LoopbackProbe.isReady(node.controlPort());
+        return processes.isRunning(node.name()) && LoopbackProbe.isReady(node.controlPort());
     }
 
     /** Whether the node is drained. A drained node does not become ready until it is revived or restarted. */
     boolean isDrained(LocalNode node) throws IOException {
-        return processManager.isRunning(node.name())
+        return processes.isRunning(node.name())
                 && !isReady(node)
                 && runCtl(node, "status").output().contains("Is under maintenance?: true");
     }
@@ -164,9 +163,9 @@ final class Launcher {
     }
 
     private void await(String name, BooleanSupplier isReady) {
-        if (!tryAwaitReady(name, READY_TIMEOUT_SECONDS, isReady)) {
-            throw new LocalCommandException(name + " is not ready after " + READY_TIMEOUT_SECONDS + " s. Its log is "
-                    + directory.logFile(name));
+        if (!tryAwaitReady(name, READY_SECONDS, isReady)) {
+            throw new LocalCommandException(
+                    name + " is not ready after " + READY_SECONDS + " s. Its log is " + dir.logFile(name));
         }
     }
 
@@ -179,10 +178,10 @@ final class Launcher {
     }
 
     private void requireAlive(String name) {
-        long pid = processManager
+        long pid = processes
                 .find(name)
-                .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is "
-                        + directory.logFile(name) + ", and ends with:\n" + String.join("\n", tailLog(name))))
+                .orElseThrow(() -> new LocalCommandException(name + " has stopped. Its log is " + dir.logFile(name)
+                        + ", and ends with:\n" + String.join("\n", tailLog(name))))
                 .pid();
         // A node that was removed with forget_cluster_node keeps running.
         String lastLine = tailLog(name).stream().reduce("", (earlier, later) -> later);
@@ -193,13 +192,13 @@ final class Launcher {
     }
 
     private List<String> tailLog(String name) {
-        if (!Files.exists(directory.logFile(name))) {
+        if (!Files.exists(dir.logFile(name))) {
             return List.of();
         }
-        try (RandomAccessFile log = new RandomAccessFile(directory.logFile(name).toFile(), "r")) {
-            byte[] buffer = new byte[TAIL_BYTES];
+        try (RandomAccessFile log = new RandomAccessFile(dir.logFile(name).toFile(), "r")) {
+            byte[] buf = new byte[TAIL_BYTES];
             log.seek(Math.max(0, log.length() - TAIL_BYTES));
-            List<String> lines = new String(buffer, 0, Math.max(0, log.read(buffer)), StandardCharsets.UTF_8)
+            List<String> lines = new String(buf, 0, Math.max(0, log.read(buf)), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
             return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
@@ -208,10 +207,10 @@ final class Launcher {
         }
     }
 
-    CommandResult runCtl(LocalNode node, String... arguments) throws IOException {
+    Result runCtl(LocalNode node, String... args) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(installation.script("leveretctl").toString(), "-q", "-n", node.name()));
-        command.addAll(List.of(arguments));
+        command.addAll(List.of(args));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(settings.directory().toFile())
                 .redirectErrorStream(true);
@@ -220,6 +219,6 @@ final class Launcher {
         builder.environment().put("LEVERET_CONTROL", "127.0.0.1:" + node.controlPort());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new CommandResult(process.onExit().join().exitValue(), output);
+        return new Result(process.onExit().join().exitValue(), output);
     }
 }

@@ -15,20 +15,20 @@ final class LocalCluster {
     private static final int DEFAULT_NODE_COUNT = 3;
     private static final int EARLY_FAILURE_SECONDS = 5;
 
-    private final ClusterDirectory directory;
-    private final ProcessManager processManager;
+    private final ClusterDirectory dir;
+    private final ProcessManager processes;
     private final Installation installation;
-    private final Map<String, String> environment;
+    private final Map<String, String> env;
     private final SavedEnvironment currentSettings;
     private final PrintStream out;
     private final PrintStream err;
 
-    LocalCluster(Path home, Path data, Map<String, String> environment, PrintStream out, PrintStream err) {
-        this.directory = new ClusterDirectory(data);
-        this.processManager = new ProcessManager(directory);
+    LocalCluster(Path home, Path data, Map<String, String> env, PrintStream out, PrintStream err) {
+        this.dir = new ClusterDirectory(data);
+        this.processes = new ProcessManager(dir);
         this.installation = new Installation(home, data.resolve("lib"));
-        this.environment = environment;
-        this.currentSettings = SavedEnvironment.of(environment, Path.of("").toAbsolutePath());
+        this.env = env;
+        this.currentSettings = SavedEnvironment.of(env, Path.of("").toAbsolutePath());
         this.out = out;
         this.err = err;
     }
@@ -36,7 +36,7 @@ final class LocalCluster {
     void up(OptionalInt requestedNodes, boolean hasWitness) throws IOException {
         prepareDirectory(requestedNodes, hasWitness);
         Launcher launcher = launcher(currentSettings);
-        boolean isRunning = processNames().stream().anyMatch(processManager::isRunning);
+        boolean isRunning = processNames().stream().anyMatch(processes::isRunning);
         if (isRunning
                 && !currentSettings
                         .variables()
@@ -48,7 +48,7 @@ final class LocalCluster {
         }
         currentSettings.store(settingsFile());
         installation.install(isRunning, out);
-        List<LocalNode> nodes = directory.nodes();
+        List<LocalNode> nodes = dir.nodes();
         List<LocalNode> drained = new ArrayList<>();
         for (LocalNode node : nodes) {
             if (launcher.isDrained(node)) {
@@ -64,8 +64,7 @@ final class LocalCluster {
         nodes.stream().filter(node -> !drained.contains(node)).forEach(launcher::await);
         launcher.awaitAdmin();
 
-        out.println("Leveret runs: " + directory.brokers().size() + " nodes and the admin. Data and logs: "
-                + directory.path());
+        out.println("Leveret runs: " + dir.brokers().size() + " nodes and the admin. Data and logs: " + dir.path());
         nodes.forEach(this::printNode);
         warnIfTwoNodes(nodes.size());
         drained.forEach(node -> out.println(
@@ -80,80 +79,79 @@ final class LocalCluster {
 
     private void prepareDirectory(OptionalInt requestedNodes, boolean hasWitness) throws IOException {
         try {
-            Files.createDirectories(directory.path());
+            Files.createDirectories(dir.path());
         } catch (IOException e) {
             throw new LocalCommandException(
-                    directory.path() + " cannot be created. Name another directory with --data or LEVERET_DATA");
+                    dir.path() + " cannot be created. Name another directory with --data or LEVERET_DATA");
         }
-        if (!directory.hasCluster()) {
-            directory.writeNodeCount(requestedNodes.orElse(DEFAULT_NODE_COUNT));
+        if (!dir.hasCluster()) {
+            dir.writeNodeCount(requestedNodes.orElse(DEFAULT_NODE_COUNT));
             if (hasWitness) {
-                directory.add(true);
+                dir.add(true);
             }
         }
-        int count = directory.brokers().size();
+        int count = dir.brokers().size();
         if (requestedNodes.orElse(count) != count) {
-            throw new LocalCommandException(directory.path() + " has a cluster of " + count + " nodes. Use --nodes "
-                    + count + " and then 'add' or 'remove', or another --data");
+            throw new LocalCommandException(dir.path() + " has a cluster of " + count + " nodes. Use --nodes " + count
+                    + " and then 'add' or 'remove', or another --data");
         }
-        if (hasWitness && directory.nodes().size() == count) {
+        if (hasWitness && dir.nodes().size() == count) {
             throw new LocalCommandException(
-                    "the cluster in " + directory.path() + " has no witness. Use 'up' and then 'add --witness'");
+                    "the cluster in " + dir.path() + " has no witness. Use 'up' and then 'add --witness'");
         }
         // An earlier release left these directories readable by other users.
-        for (String each : processNames()) {
-            if (Files.isDirectory(directory.processDirectory(each))) {
-                Files.setPosixFilePermissions(
-                        directory.processDirectory(each), PosixFilePermissions.fromString("rwx------"));
+        for (String name : processNames()) {
+            if (Files.isDirectory(dir.processDir(name))) {
+                Files.setPosixFilePermissions(dir.processDir(name), PosixFilePermissions.fromString("rwx------"));
             }
         }
     }
 
     void add(boolean isWitness) throws IOException {
-        LocalNode node = new LocalMembership(directory, processManager, launcher(), out).add(isWitness);
+        LocalNode node = new LocalMembership(dir, processes, launcher(), out).add(isWitness);
         out.println(node + " has joined the cluster");
         printNode(node);
         warnIfTwoNodes(fetchMemberCount());
     }
 
     void remove(String name, boolean isForced) throws IOException {
-        LocalNode node = directory.requireMember(name);
-        new LocalMembership(directory, processManager, launcher(), out).remove(node, isForced);
+        LocalNode node = dir.requireMember(name);
+        new LocalMembership(dir, processes, launcher(), out).remove(node, isForced);
         out.println(node + " has left the cluster, and its data is deleted");
         warnIfTwoNodes(fetchMemberCount());
     }
 
     /** Stops all processes. Succeeds even if none is running, because scripts use it for cleanup. */
     void down() throws IOException {
-        if (!directory.hasCluster()) {
-            err.println("leveret: there is no cluster in " + directory.path() + ", so nothing was stopped");
+        if (!dir.hasCluster()) {
+            err.println("leveret: there is no cluster in " + dir.path() + ", so nothing was stopped");
             return;
         }
-        processManager.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
+        processes.stop(Launcher.ADMIN, LocalMembership.ADMIN_STOP_SECONDS);
         // Signal all nodes together, because the last ones would otherwise wait for a majority.
-        directory.nodes().forEach(node -> processManager.find(node.name()).ifPresent(ProcessHandle::destroy));
-        for (LocalNode node : directory.nodes()) {
-            processManager.stop(node.name(), LocalMembership.NODE_STOP_SECONDS);
+        dir.nodes().forEach(node -> processes.find(node.name()).ifPresent(ProcessHandle::destroy));
+        for (LocalNode node : dir.nodes()) {
+            processes.stop(node.name(), LocalMembership.NODE_STOP_SECONDS);
         }
     }
 
     void status() throws IOException {
-        directory.requireCluster();
-        for (String each : processNames()) {
-            out.println(each
-                    + processManager
-                            .find(each)
+        dir.requireCluster();
+        for (String name : processNames()) {
+            out.println(name
+                    + processes
+                            .find(name)
                             .map(process -> " runs, process " + process.pid())
                             .orElse(" is stopped"));
         }
     }
 
     void kill(String name) throws IOException {
-        processManager.kill(resolveProcessToStop(name));
+        processes.kill(resolveProcessToStop(name));
     }
 
     void stop(String name) throws IOException {
-        processManager.stop(resolveProcessToStop(name), LocalMembership.NODE_STOP_SECONDS);
+        processes.stop(resolveProcessToStop(name), LocalMembership.NODE_STOP_SECONDS);
     }
 
     /**
@@ -161,22 +159,20 @@ final class LocalCluster {
      * unconditionally.
      */
     private String resolveProcessToStop(String name) throws IOException {
-        directory.requireCluster();
-        String process = name.equals(Launcher.ADMIN)
-                ? name
-                : directory.requireMember(name).name();
-        if (!processManager.isRunning(process)) {
-            err.println(process + " is not running in " + directory.path());
+        dir.requireCluster();
+        String process =
+                name.equals(Launcher.ADMIN) ? name : dir.requireMember(name).name();
+        if (!processes.isRunning(process)) {
+            err.println(process + " is not running in " + dir.path());
         }
         return process;
     }
 
     void start(String name) throws IOException {
         Launcher launcher = launcher();
-        String process = name.equals(Launcher.ADMIN)
-                ? name
-                : directory.requireMember(name).name();
-        if (processManager.isRunning(process)) {
+        String process =
+                name.equals(Launcher.ADMIN) ? name : dir.requireMember(name).name();
+        if (processes.isRunning(process)) {
             err.println(process + " is already running");
         }
         if (name.equals(Launcher.ADMIN)) {
@@ -184,37 +180,37 @@ final class LocalCluster {
             launcher.awaitAdmin();
             return;
         }
-        LocalNode node = directory.requireMember(name);
+        LocalNode node = dir.requireMember(name);
         launcher.launch(node);
         // A node that starts alone is not ready until it reaches its peers, so wait only for an early failure.
         if (!launcher.tryAwaitReady(node.name(), EARLY_FAILURE_SECONDS, () -> launcher.isReady(node))) {
-            err.println(node + " runs, but is not ready yet. Its log is " + directory.logFile(node.name()));
+            err.println(node + " runs, but is not ready yet. Its log is " + dir.logFile(node.name()));
         }
     }
 
     private Launcher launcher() throws IOException {
-        directory.requireCluster();
+        dir.requireCluster();
         return launcher(currentSettings.mergeWithSaved(settingsFile()));
     }
 
     private Launcher launcher(SavedEnvironment settings) throws IOException {
-        return new Launcher(directory, processManager, installation, settings, directory.ensureSecretFile(environment));
+        return new Launcher(dir, processes, installation, settings, dir.ensureSecretFile(env));
     }
 
     private Path settingsFile() {
-        return directory.path().resolve("settings");
+        return dir.path().resolve("settings");
     }
 
     private List<String> processNames() throws IOException {
         List<String> names = new ArrayList<>();
-        directory.nodes().forEach(node -> names.add(node.name()));
+        dir.nodes().forEach(node -> names.add(node.name()));
         names.add(Launcher.ADMIN);
         return names;
     }
 
     private void printNode(LocalNode node) {
         out.println("  " + node + "   "
-                + (directory.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
+                + (dir.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
     /**
@@ -223,7 +219,7 @@ final class LocalCluster {
      */
     private long fetchMemberCount() throws IOException {
         Launcher launcher = launcher();
-        for (LocalNode node : directory.nodes()) {
+        for (LocalNode node : dir.nodes()) {
             if (launcher.isReady(node)) {
                 return countMembers(launcher.runCtl(node, "cluster_status").output());
             }

@@ -38,24 +38,18 @@ public final class LocalCommand {
 
     private LocalCommand() {}
 
-    /** @param arguments the parent directory of {@code bin}, followed by the user's arguments */
-    public static void main(String[] arguments) {
-        List<String> argumentList = List.of(arguments);
-        System.exit(run(
-                Path.of(argumentList.get(0)),
-                argumentList.subList(1, argumentList.size()),
-                System.getenv(),
-                System.out,
-                System.err));
+    /** @param argv the parent directory of {@code bin}, followed by the user's arguments */
+    public static void main(String[] argv) {
+        List<String> args = List.of(argv);
+        System.exit(run(Path.of(args.get(0)), args.subList(1, args.size()), System.getenv(), System.out, System.err));
     }
 
     /** Runs the command, and returns the exit status. */
-    static int run(
-            Path home, List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
+    static int run(Path home, List<String> args, Map<String, String> env, PrintStream out, PrintStream err) {
         try {
             LocalCommand command = new LocalCommand();
-            command.data = environment.getOrDefault("LEVERET_DATA", "");
-            command.parseArguments(arguments.iterator());
+            command.data = env.getOrDefault("LEVERET_DATA", "");
+            command.parseArgs(args.iterator());
             if (command.positionals.stream().anyMatch(List.of("-h", "--help", "help")::contains)) {
                 out.print(USAGE);
                 return 0;
@@ -68,7 +62,7 @@ public final class LocalCommand {
             Path data = command.data.isEmpty()
                     ? home.resolve(".leveret")
                     : Path.of(command.data).toAbsolutePath().normalize();
-            if (command.runOn(new LocalCluster(home, data, environment, out, err))) {
+            if (command.runOn(new LocalCluster(home, data, env, out, err))) {
                 return 0;
             }
             err.print(USAGE);
@@ -81,22 +75,22 @@ public final class LocalCommand {
         return EXIT_FAILED;
     }
 
-    private void parseArguments(Iterator<String> arguments) {
-        while (arguments.hasNext()) {
-            String argument = arguments.next();
-            switch (argument) {
+    private void parseArgs(Iterator<String> args) {
+        while (args.hasNext()) {
+            String arg = args.next();
+            switch (arg) {
                 case "--nodes" ->
-                    nodes = OptionalInt.of(Integer.parseInt(nextValue(arguments, "[1-9]", "--nodes takes 1 to 9")));
-                case "--data" -> data = nextValue(arguments, ".+", "--data takes a directory");
+                    nodes = OptionalInt.of(Integer.parseInt(nextValue(args, "[1-9]", "--nodes takes 1 to 9")));
+                case "--data" -> data = nextValue(args, ".+", "--data takes a directory");
                 case "--witness" -> isWitness = true;
                 case "--force" -> isForced = true;
-                default -> positionals.add(argument);
+                default -> positionals.add(arg);
             }
         }
     }
 
-    private static String nextValue(Iterator<String> arguments, String pattern, String errorMessage) {
-        String value = arguments.hasNext() ? arguments.next() : "";
+    private static String nextValue(Iterator<String> args, String pattern, String errorMessage) {
+        String value = args.hasNext() ? args.next() : "";
         if (!value.matches(pattern)) {
             throw new LocalCommandException(errorMessage);
         }

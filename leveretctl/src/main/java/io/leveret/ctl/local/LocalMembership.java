@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Adds nodes to the local cluster, and removes them. Not thread-safe. */
-record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launcher launcher, PrintStream out) {
+record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher launcher, PrintStream out) {
     static final int NODE_STOP_SECONDS = 60;
     static final int ADMIN_STOP_SECONDS = 20;
 
     LocalNode add(boolean isWitness) throws IOException {
-        requireReadyNode(folder.nodes().stream());
-        LocalNode node = folder.add(isWitness);
+        requireReadyNode(dir.nodes().stream());
+        LocalNode node = dir.add(isWitness);
         launcher.launch(node);
         launcher.await(node);
         restartAdminIfNeeded();
@@ -26,15 +26,15 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
      * forget_cluster_node.
      */
     void remove(LocalNode node, boolean isForced) throws IOException {
-        if (folder.brokers().equals(List.of(node))) {
+        if (dir.brokers().equals(List.of(node))) {
             throw new LocalCommandException(
-                    node + " is the last node with queues. Use 'bin/leveret down', and delete " + folder.path());
+                    node + " is the last node with queues. Use 'bin/leveret down', and delete " + dir.path());
         }
-        LocalNode readyNode = requireReadyNode(folder.nodes().stream().filter(each -> !each.equals(node)));
+        LocalNode readyNode = requireReadyNode(dir.nodes().stream().filter(other -> !other.equals(node)));
         if (processes.isRunning(node.name())) {
             leave(node, isForced);
         } else {
-            Launcher.CommandResult result =
+            Launcher.Result result =
                     launcher.runCtl(readyNode, withForceFlag(isForced, "forget_cluster_node", node.fullName()));
             if (result.status() == 0) {
                 out.print(result.output());
@@ -44,9 +44,9 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
                 throw new LocalCommandException(result.output().strip());
             }
         }
-        folder.markRemoved(node);
-        preserveSetAsideMessages(node, folder.brokers().get(0));
-        ClusterDirectory.deleteTree(folder.processDirectory(node.name()));
+        dir.markRemoved(node);
+        preserveSetAsideMessages(node, dir.brokers().get(0));
+        ClusterDirectory.deleteTree(dir.processDir(node.name()));
         restartAdminIfNeeded();
     }
 
@@ -60,8 +60,8 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
         processes.stop(node.name(), NODE_STOP_SECONDS);
     }
 
-    private void runStep(LocalNode node, String undoCommand, String... arguments) throws IOException {
-        Launcher.CommandResult result = launcher.runCtl(node, arguments);
+    private void runStep(LocalNode node, String undoCommand, String... args) throws IOException {
+        Launcher.Result result = launcher.runCtl(node, args);
         if (result.status() != 0) {
             throw new LocalCommandException(node + " stays in the cluster. "
                     + (result.output() + launcher.runCtl(node, undoCommand).output()).strip());
@@ -69,8 +69,8 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
         out.print(result.output());
     }
 
-    private static String[] withForceFlag(boolean isForced, String... arguments) {
-        return Stream.concat(Stream.of(arguments), Stream.of("--force").filter(each -> isForced))
+    private static String[] withForceFlag(boolean isForced, String... args) {
+        return Stream.concat(Stream.of(args), Stream.of("--force").filter(flag -> isForced))
                 .toArray(String[]::new);
     }
 
@@ -83,24 +83,24 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
 
     /** Moves a removed node's set-aside messages out of its directory before that is deleted. */
     private void preserveSetAsideMessages(LocalNode node, LocalNode targetNode) throws IOException {
-        List<Path> entries = ClusterDirectory.entries(setAsideDirectory(node));
+        List<Path> entries = ClusterDirectory.entries(setAsideDir(node));
         if (entries.stream().noneMatch(path -> Files.exists(path.resolve("messages")))) {
             return;
         }
-        Path savedDirectory = Files.createTempDirectory(folder.removedDirectory(), "set-aside-" + node.number() + "-");
+        Path savedDir = Files.createTempDirectory(dir.removedDir(), "set-aside-" + node.number() + "-");
         for (Path path : entries) {
-            Files.move(path, savedDirectory.resolve(path.getFileName()));
+            Files.move(path, savedDir.resolve(path.getFileName()));
         }
-        String target = shellQuote(setAsideDirectory(targetNode));
-        out.println("The messages that " + node + " has set aside are in " + savedDirectory + ". To restore them:");
-        out.println("  mkdir -p " + target + " && mv " + shellQuote(savedDirectory) + "/* " + target);
+        String target = shellQuote(setAsideDir(targetNode));
+        out.println("The messages that " + node + " has set aside are in " + savedDir + ". To restore them:");
+        out.println("  mkdir -p " + target + " && mv " + shellQuote(savedDir) + "/* " + target);
         out.println("  bin/leveretctl -n " + targetNode + " list_set_aside");
         out.println("  bin/leveretctl -n " + targetNode
                 + " restore_set_aside --all     # or only some ids: a mirrored queue may still have its messages");
     }
 
-    private Path setAsideDirectory(LocalNode node) {
-        return folder.processDirectory(node.name()).resolve("data/set-aside");
+    private Path setAsideDir(LocalNode node) {
+        return dir.processDir(node.name()).resolve("data/set-aside");
     }
 
     private static String shellQuote(Path path) {
@@ -113,11 +113,10 @@ record LocalMembership(ClusterDirectory folder, ProcessManager processes, Launch
     private void restartAdminIfNeeded() throws IOException {
         List<String> adminNodes =
                 Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();
-        long knownCount = folder.brokers().stream()
+        long known = dir.brokers().stream()
                 .filter(node -> adminNodes.contains(Integer.toString(node.number())))
                 .count();
-        if (processes.isRunning(Launcher.ADMIN)
-                && 2 * knownCount < folder.nodes().size()) {
+        if (processes.isRunning(Launcher.ADMIN) && 2 * known < dir.nodes().size()) {
             processes.stop(Launcher.ADMIN, ADMIN_STOP_SECONDS);
             launcher.launchAdmin();
             launcher.awaitAdmin();

@@ -24,26 +24,25 @@ final class ProcessManager {
             "trap '' HUP; command -v setsid >/dev/null && exec setsid \"$0\"; trap '' INT; exec \"$0\"";
 
     /** Matches Leveret's command lines. A process that is starting or exiting shows only its executable, or nothing. */
-    private static final Pattern LEVERET_COMMAND_LINE =
-            Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
+    private static final Pattern COMMAND_LINE = Pattern.compile("node-service|admin-ui|/run-node|/run-admin|/java$|^$");
 
-    private final ClusterDirectory directory;
+    private final ClusterDirectory dir;
     private final Map<String, ProcessHandle> launched = new HashMap<>();
 
-    ProcessManager(ClusterDirectory directory) {
-        this.directory = directory;
+    ProcessManager(ClusterDirectory dir) {
+        this.dir = dir;
     }
 
-    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> variables) throws IOException {
-        Files.createDirectories(directory.processDirectory(name));
+    void launch(String name, Path script, SavedEnvironment settings, Map<String, String> env) throws IOException {
+        Files.createDirectories(dir.processDir(name));
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", DETACH_SCRIPT, script.toString())
                 .directory(settings.directory().toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(directory.logFile(name).toFile()));
+                        ProcessBuilder.Redirect.appendTo(dir.logFile(name).toFile()));
         builder.environment().putAll(settings.variables());
-        builder.environment().putAll(variables);
+        builder.environment().putAll(env);
         ProcessHandle process = builder.start().toHandle();
         launched.put(name, process);
         Files.writeString(pidFile(name), process.pid() + "\n");
@@ -64,8 +63,8 @@ final class ProcessManager {
             // After a reboot, the pid may belong to another program.
             return pid.matches("\\d{1,18}")
                     ? ProcessHandle.of(Long.parseLong(pid))
-                            .filter(each -> LEVERET_COMMAND_LINE
-                                    .matcher(each.info().commandLine().orElse(""))
+                            .filter(process -> COMMAND_LINE
+                                    .matcher(process.info().commandLine().orElse(""))
                                     .find())
                             .filter(ProcessManager::isAliveAndNotZombie)
                     : Optional.empty();
@@ -105,6 +104,6 @@ final class ProcessManager {
     }
 
     private Path pidFile(String name) {
-        return directory.processDirectory(name).resolve("node.pid");
+        return dir.processDir(name).resolve("node.pid");
     }
 }

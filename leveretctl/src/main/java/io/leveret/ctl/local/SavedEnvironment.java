@@ -20,15 +20,12 @@ record SavedEnvironment(Map<String, String> variables, Path directory) {
     private static final String DIRECTORY_KEY = "directory";
 
     /** Not saved, because the data directory already determines them. */
-    private static final Set<String> EXCLUDED_VARIABLES =
-            Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
+    private static final Set<String> EXCLUDED = Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
 
-    static SavedEnvironment of(Map<String, String> environment, Path directory) {
-        Map<String, String> variables = new HashMap<>(environment);
-        variables
-                .keySet()
-                .removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*") || EXCLUDED_VARIABLES.contains(name));
-        return new SavedEnvironment(variables, directory);
+    static SavedEnvironment of(Map<String, String> env, Path directory) {
+        Map<String, String> vars = new HashMap<>(env);
+        vars.keySet().removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*") || EXCLUDED.contains(name));
+        return new SavedEnvironment(vars, directory);
     }
 
     /** Overlays these settings on the saved ones. Data directories of earlier releases have no saved settings. */
@@ -44,8 +41,8 @@ record SavedEnvironment(Map<String, String> variables, Path directory) {
         stored.stringPropertyNames().forEach(name -> merged.put(name, stored.getProperty(name)));
         merged.remove(DIRECTORY_KEY);
         merged.putAll(variables);
-        Path savedDirectory = Path.of(stored.getProperty(DIRECTORY_KEY, directory.toString()));
-        return new SavedEnvironment(merged, Files.isDirectory(savedDirectory) ? savedDirectory : directory);
+        Path savedDir = Path.of(stored.getProperty(DIRECTORY_KEY, directory.toString()));
+        return new SavedEnvironment(merged, Files.isDirectory(savedDir) ? savedDir : directory);
     }
 
     void store(Path file) throws IOException {

@@ -34,7 +34,7 @@ final class AlarmFormatter {
     }
 
     static ArrayNode json(JsonNode nodes) {
-        ArrayNode array = ValueFormatter.NODE_FACTORY.arrayNode();
+        ArrayNode array = ValueFormatter.NODES.arrayNode();
         collectAlarms(nodes)
                 .forEach(alarm -> array.add(
                         ValueFormatter.newObject().put("node", alarm.node()).put("resource", alarm.resource())));

@@ -24,62 +24,61 @@ final class AlarmVerbs {
                         "check_alarms",
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if any alarm is in effect anywhere in the cluster",
-                        invocation -> checkAlarms(invocation, true)),
+                        call -> checkAlarms(call, true)),
                 Verb.of(
                         "check_local_alarms",
                         Group.MONITORING,
                         "Health check that exits with a non-zero code if an alarm is in effect on the node",
-                        invocation -> checkAlarms(invocation, false)));
+                        call -> checkAlarms(call, false)));
     }
 
-    private static void alarms(Invocation invocation) {
-        JsonNode alarms = HealthVerbs.runCheck(invocation, "alarms").body().path("alarms");
-        invocation.printInfo("Asking node " + invocation.node() + " to report any known resource alarms ...");
-        if (invocation.isJson()) {
-            ObjectNode object = alarms.isEmpty() ? HealthVerbs.okResult(invocation) : findings(invocation, alarms);
-            object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODE_FACTORY.arrayNode());
-            invocation.print(object);
+    private static void alarms(Invocation call) {
+        JsonNode alarms = HealthVerbs.runCheck(call, "alarms").body().path("alarms");
+        call.printInfo("Asking node " + call.node() + " to report any known resource alarms ...");
+        if (call.isJson()) {
+            ObjectNode object = alarms.isEmpty() ? HealthVerbs.okResult(call) : findings(call, alarms);
+            object.set("alarms", alarms.isArray() ? alarms : ValueFormatter.NODES.arrayNode());
+            call.print(object);
         } else if (alarms.isEmpty()) {
-            invocation.print(noAlarmsMessage(invocation, true));
+            call.print(noAlarmsMessage(call, true));
         } else {
-            describeAll(alarms).forEach(invocation::print);
+            describeAll(alarms).forEach(call::print);
         }
     }
 
-    private static void checkAlarms(Invocation invocation, boolean isClusterWide) {
-        JsonNode alarms = HealthVerbs.runCheck(invocation, isClusterWide ? "alarms" : "local-alarms")
+    private static void checkAlarms(Invocation call, boolean isClusterWide) {
+        JsonNode alarms = HealthVerbs.runCheck(call, isClusterWide ? "alarms" : "local-alarms")
                 .body()
                 .path("alarms");
-        invocation.printInfo("Asking node " + invocation.node() + " to report any local resource alarms ...");
+        call.printInfo("Asking node " + call.node() + " to report any local resource alarms ...");
         if (!alarms.isEmpty()) {
             String text = String.join("\n", describeAll(alarms));
-            throw invocation.checkFailure(isClusterWide ? text : "Error:\n" + text, findings(invocation, alarms));
+            throw call.checkFailure(isClusterWide ? text : "Error:\n" + text, findings(call, alarms));
         }
-        invocation.printResult(noAlarmsMessage(invocation, isClusterWide), HealthVerbs.okResult(invocation));
+        call.printResult(noAlarmsMessage(call, isClusterWide), HealthVerbs.okResult(call));
     }
 
     /** Builds the JSON result. Its field {@code global} lists the alarms of other nodes. */
-    private static ObjectNode findings(Invocation invocation, JsonNode alarms) {
-        ObjectNode findings =
-                HealthVerbs.okResult(invocation).put("message", "Node " + invocation.node() + " reported alarms");
+    private static ObjectNode findings(Invocation call, JsonNode alarms) {
+        ObjectNode findings = HealthVerbs.okResult(call).put("message", "Node " + call.node() + " reported alarms");
         ArrayNode local = findings.putArray("local");
         ArrayNode global = findings.putArray("global");
-        alarms.forEach(element -> (element.path("node").asString("").equals(invocation.node()) ? local : global)
-                .add(AlarmFormatter.describe(element)));
+        alarms.forEach(alarm -> (alarm.path("node").asString("").equals(call.node()) ? local : global)
+                .add(AlarmFormatter.describe(alarm)));
         return findings;
     }
 
     /** Returns a description of each alarm in the cluster. */
-    static List<String> activeAlarms(Invocation invocation) {
-        return describeAll(HealthVerbs.runCheck(invocation, "alarms").body().path("alarms"));
+    static List<String> activeAlarms(Invocation call) {
+        return describeAll(HealthVerbs.runCheck(call, "alarms").body().path("alarms"));
     }
 
     private static List<String> describeAll(JsonNode alarms) {
         return alarms.values().stream().map(AlarmFormatter::describe).sorted().toList();
     }
 
-    private static String noAlarmsMessage(Invocation invocation, boolean isClusterWide) {
-        return "Node " + invocation.node() + " reported no "
+    private static String noAlarmsMessage(Invocation call, boolean isClusterWide) {
+        return "Node " + call.node() + " reported no "
                 + (isClusterWide ? "alarms, local or clusterwide" : "local alarms");
     }
 }

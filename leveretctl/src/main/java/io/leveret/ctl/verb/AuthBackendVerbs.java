@@ -49,18 +49,18 @@ final class AuthBackendVerbs {
                         .withOptions(Option.flag("--all-nodes", "Checks every running node")));
     }
 
-    private static void explain(Invocation invocation) {
-        String path = "/explain-login" + buildQuery(invocation);
+    private static void explain(Invocation call) {
+        String path = "/explain-login" + buildQuery(call);
         // Fail before prompting for a password if the node is down.
-        invocation.client().get("/node");
-        String user = invocation.arguments().isEmpty() ? "" : invocation.argument(0);
-        ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(invocation.err()));
-        JsonNode explanation = invocation.call("POST", path, credentials);
-        if (invocation.isJson()) {
-            invocation.print(explanation);
+        call.client().get("/node");
+        String user = call.args().isEmpty() ? "" : call.arg(0);
+        ObjectNode credentials = UserVerbs.credentials(user, SecretInput.read(call.err()));
+        JsonNode explanation = call.call("POST", path, credentials);
+        if (call.isJson()) {
+            call.print(explanation);
         } else {
-            invocation.printInfo("Explaining a login on node " + invocation.node() + " ...");
-            print(invocation, explanation);
+            call.printInfo("Explaining a login on node " + call.node() + " ...");
+            print(call, explanation);
         }
         boolean isAccepted = explanation.hasNonNull("user");
         if (hasOutage(isAccepted ? explanation.path("user").path("access") : explanation.path("steps"))) {
@@ -70,16 +70,16 @@ final class AuthBackendVerbs {
         }
     }
 
-    private static String buildQuery(Invocation invocation) {
-        if (invocation.has(ROUTING_KEY) && !invocation.has(EXCHANGE)) {
+    private static String buildQuery(Invocation call) {
+        if (call.has(ROUTING_KEY) && !call.has(EXCHANGE)) {
             throw UsageException.badArgument("--routing-key needs --exchange");
         }
         StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-        if (invocation.has("vhost") || invocation.has(QUEUE) || invocation.has(EXCHANGE)) {
-            query.add("vhost=" + PercentEncoding.encode(invocation.vhost()));
+        if (call.has("vhost") || call.has(QUEUE) || call.has(EXCHANGE)) {
+            query.add("vhost=" + PercentEncoding.encode(call.vhost()));
         }
         for (String name : List.of(QUEUE, EXCHANGE, ROUTING_KEY)) {
-            String value = invocation.option(name);
+            String value = call.option(name);
             if (value != null) {
                 query.add(name + "=" + PercentEncoding.encode(value));
             }
@@ -89,12 +89,12 @@ final class AuthBackendVerbs {
 
     private static boolean hasOutage(JsonNode results) {
         return results.values().stream()
-                .anyMatch(element -> text(element, OUTCOME).equals("unavailable"));
+                .anyMatch(result -> text(result, OUTCOME).equals("unavailable"));
     }
 
-    private static void print(Invocation invocation, JsonNode explanation) {
+    private static void print(Invocation call, JsonNode explanation) {
         for (JsonNode step : explanation.path("steps")) {
-            printOutcome(invocation, text(step, "backend") + " (" + text(step, "role") + ")", step);
+            printOutcome(call, text(step, "backend") + " (" + text(step, "role") + ")", step);
         }
         JsonNode user = explanation.path("user");
         if (!user.isObject()) {
@@ -104,41 +104,41 @@ final class AuthBackendVerbs {
                 .map(ValueFormatter::toPlainText)
                 .collect(Collectors.joining(", "));
         JsonNode expiry = user.path("expires_at");
-        invocation.print("");
-        invocation.print("User: " + text(user, "name"));
-        invocation.print("Backend: " + text(user, "backend"));
-        invocation.print("Tags: " + (tags.isEmpty() ? "(none)" : tags));
-        invocation.print("Expires: "
+        call.print("");
+        call.print("User: " + text(user, "name"));
+        call.print("Backend: " + text(user, "backend"));
+        call.print("Tags: " + (tags.isEmpty() ? "(none)" : tags));
+        call.print("Expires: "
                 + (expiry.isNumber()
                         ? Instant.ofEpochMilli(expiry.asLong()).truncatedTo(ChronoUnit.SECONDS)
                         : "never"));
-        invocation.print("");
-        user.path("access").forEach(element -> printOutcome(invocation, text(element, "subject"), element));
+        call.print("");
+        user.path("access").forEach(access -> printOutcome(call, text(access, "subject"), access));
     }
 
-    private static void printOutcome(Invocation invocation, String subject, JsonNode result) {
-        printLine(invocation, subject + ": " + text(result, OUTCOME));
-        result.path("notes").forEach(note -> printLine(invocation, "  " + note.asString("")));
+    private static void printOutcome(Invocation call, String subject, JsonNode result) {
+        printLine(call, subject + ": " + text(result, OUTCOME));
+        result.path("notes").forEach(note -> printLine(call, "  " + note.asString("")));
     }
 
     /** Escapes the line, so that a line break in a group or scope cannot forge a line of the explanation. */
-    private static void printLine(Invocation invocation, String line) {
-        invocation.client().namesToEscape().add(line);
-        invocation.print(line);
+    private static void printLine(Invocation call, String line) {
+        call.client().namesToEscape().add(line);
+        call.print(line);
     }
 
-    private static void check(Invocation invocation) {
-        boolean allNodes = invocation.has("all-nodes");
-        JsonNode backends = invocation.client().get(allNodes ? "/auth-backends" : "/node/auth-backends");
-        invocation.printInfo("Checking the authentication backends of "
-                + (allNodes ? "all nodes" : "node " + invocation.node()) + " ...");
+    private static void check(Invocation call) {
+        boolean allNodes = call.has("all-nodes");
+        JsonNode backends = call.client().get(allNodes ? "/auth-backends" : "/node/auth-backends");
+        call.printInfo(
+                "Checking the authentication backends of " + (allNodes ? "all nodes" : "node " + call.node()) + " ...");
         String lines =
                 backends.values().stream().map(AuthBackendVerbs::formatState).collect(Collectors.joining("\n"));
-        ObjectNode findings = HealthVerbs.okResult(invocation).set("backends", backends);
-        if (backends.values().stream().anyMatch(element -> element.hasNonNull("fault"))) {
-            throw invocation.checkFailure("Error:\n" + lines, findings);
+        ObjectNode findings = HealthVerbs.okResult(call).set("backends", backends);
+        if (backends.values().stream().anyMatch(backend -> backend.hasNonNull("fault"))) {
+            throw call.checkFailure("Error:\n" + lines, findings);
         }
-        invocation.printResult(lines.isEmpty() ? "No external authentication backend is configured" : lines, findings);
+        call.printResult(lines.isEmpty() ? "No external authentication backend is configured" : lines, findings);
     }
 
     private static String formatState(JsonNode backend) {

@@ -37,7 +37,7 @@ final class BackupVerbs {
                                 "backup",
                                 Group.BACKUP,
                                 "Backs up the definitions and messages of the running cluster to a new directory",
-                                invocation -> run(invocation, BackupVerbs::backup))
+                                call -> run(call, BackupVerbs::backup))
                         .withArguments("<directory>")
                         .withOptions(
                                 Option.withValue(
@@ -53,7 +53,7 @@ final class BackupVerbs {
                                 "restore",
                                 Group.BACKUP,
                                 "Restores a backup into a new cluster",
-                                invocation -> run(invocation, BackupVerbs::restore))
+                                call -> run(call, BackupVerbs::restore))
                         .withArguments("<directory>")
                         .withOptions(Option.flag(
                                 "--verify-only", "Verifies the checksums of the backup, and restores nothing")));
@@ -62,32 +62,28 @@ final class BackupVerbs {
     /** A command that uses the files of a backup. */
     @FunctionalInterface
     private interface BackupAction {
-        void run(Invocation invocation, BackupDirectory directory) throws IOException;
+        void run(Invocation call, BackupDirectory dir) throws IOException;
     }
 
-    private static void run(Invocation invocation, BackupAction action) {
+    private static void run(Invocation call, BackupAction action) {
         try {
-            action.run(invocation, new BackupDirectory(Path.of(invocation.argument(0))));
+            action.run(call, new BackupDirectory(Path.of(call.arg(0))));
         } catch (IOException e) {
             throw CtlException.error(
-                    CtlException.SOFTWARE,
-                    "Cannot use the directory " + invocation.argument(0) + ": " + Causes.describe(e));
+                    CtlException.SOFTWARE, "Cannot use the directory " + call.arg(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void backup(Invocation invocation, BackupDirectory directory) throws IOException {
-        Predicate<String> vhostFilter = pattern(invocation, "vhost-pattern");
-        Predicate<String> queueFilter = pattern(invocation, "queue-pattern");
-        JsonNode definitions = invocation.client().get("/definitions");
-        directory.create();
-        directory.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
+    private static void backup(Invocation call, BackupDirectory dir) throws IOException {
+        Predicate<String> vhostFilter = pattern(call, "vhost-pattern");
+        Predicate<String> queueFilter = pattern(call, "queue-pattern");
+        JsonNode definitions = call.client().get("/definitions");
+        dir.create();
+        dir.write(BackupDirectory.DEFINITIONS, List.of(definitions).iterator());
         Map<String, JsonNode> cluster = Map.of(
-                "nodes",
-                invocation.client().get("/nodes"),
-                "queues",
-                invocation.client().get("/queues"));
-        directory.write("cluster.json", List.of(cluster).iterator());
-        List<SavedQueue> savedQueues = new ArrayList<>();
+                "nodes", call.client().get("/nodes"), "queues", call.client().get("/queues"));
+        dir.write("cluster.json", List.of(cluster).iterator());
+        List<SavedQueue> saved = new ArrayList<>();
         // A delayed message moves to another queue when it is due. Read the delay queues first, so that it is captured
         // in one of the two. Restore them last, so that it arrives after the saved messages.
         List<JsonNode> delayQueues = delayQueues(definitions);
@@ -96,26 +92,23 @@ final class BackupVerbs {
                 .toList()) {
             String vhost = queue.path("vhost").asString("");
             String name = queue.path("name").asString("");
-            MessagePageIterator pages = new MessagePageIterator(invocation, vhost, name, RETRY_ADVICE);
-            if (!invocation.has("no-messages")
-                    && vhostFilter.test(vhost)
-                    && queueFilter.test(name)
-                    && pages.hasNext()) {
-                String file = "queue-" + (savedQueues.size() + 1) + ".jsonl";
-                directory.write(file, pages);
+            MessagePageIterator pages = new MessagePageIterator(call, vhost, name, RETRY_ADVICE);
+            if (!call.has("no-messages") && vhostFilter.test(vhost) && queueFilter.test(name) && pages.hasNext()) {
+                String file = "queue-" + (saved.size() + 1) + ".jsonl";
+                dir.write(file, pages);
                 if (pages.isQueueDeleted()) {
-                    directory.remove(file);
-                    invocation.printInfo("Left out the messages of " + pages + ", which was deleted meanwhile");
+                    dir.remove(file);
+                    call.printInfo("Left out the messages of " + pages + ", which was deleted meanwhile");
                     continue;
                 }
-                savedQueues.add(new SavedQueue(vhost, name, file, pages.count()));
+                saved.add(new SavedQueue(vhost, name, file, pages.count()));
                 delayQueueCount += delayQueues.contains(queue) ? 1 : 0;
-                invocation.printInfo("Saved " + pages.count() + " messages of " + pages);
+                call.printInfo("Saved " + pages.count() + " messages of " + pages);
             }
         }
-        Collections.rotate(savedQueues, -delayQueueCount);
-        Manifest manifest = directory.finish(savedQueues);
-        invocation.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
+        Collections.rotate(saved, -delayQueueCount);
+        Manifest manifest = dir.finish(saved);
+        call.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 
     /**
@@ -124,27 +117,27 @@ final class BackupVerbs {
      */
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
-                .filter(element -> element.path("type").asString("").equals("x-delayed-message"))
-                .<JsonNode>map(element -> ValueFormatter.newObject()
-                        .put("vhost", element.path("vhost").asString(""))
+                .filter(exchange -> exchange.path("type").asString("").equals("x-delayed-message"))
+                .<JsonNode>map(exchange -> ValueFormatter.newObject()
+                        .put("vhost", exchange.path("vhost").asString(""))
                         .put(
                                 "name",
-                                QueueKind.DELAY_PREFIX + element.path("name").asString("")))
+                                QueueKind.DELAY_PREFIX + exchange.path("name").asString("")))
                 .toList();
     }
 
-    private static Predicate<String> pattern(Invocation invocation, String option) {
-        return new NamePattern("--" + option, invocation.options().getOrDefault(option, ""));
+    private static Predicate<String> pattern(Invocation call, String option) {
+        return new NamePattern("--" + option, call.options().getOrDefault(option, ""));
     }
 
-    private static void restore(Invocation invocation, BackupDirectory directory) throws IOException {
-        Manifest manifest = directory.verify();
-        if (invocation.has("verify-only")) {
-            invocation.printResult(
+    private static void restore(Invocation call, BackupDirectory dir) throws IOException {
+        Manifest manifest = dir.verify();
+        if (call.has("verify-only")) {
+            call.printResult(
                     "The backup of " + manifest.finished() + " is intact: " + manifest.describeContent() + ".",
                     manifest.counts("ok"));
         } else {
-            new BackupRestorer(invocation, directory, manifest).run();
+            new BackupRestorer(call, dir, manifest).run();
         }
     }
 }

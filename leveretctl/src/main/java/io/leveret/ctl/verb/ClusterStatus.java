@@ -27,7 +27,7 @@ final class ClusterStatus {
 
     private static final String PORTS_HEADING = "Unreachable inter-node ports";
 
-    private final Invocation invocation;
+    private final Invocation call;
     private final JsonNode nodes;
     private final JsonNode overview;
     private final JsonNode features;
@@ -38,56 +38,55 @@ final class ClusterStatus {
     /** Null for nodes before release 1.1.0, which do not report incomplete queues. */
     private final @Nullable JsonNode incompleteQueues;
 
-    private ClusterStatus(Invocation invocation) {
-        this.invocation = invocation;
-        this.nodes = invocation.client().get("/nodes");
-        this.overview = invocation.client().get("/overview");
-        this.features = invocation.client().get("/feature-flags");
-        this.members = fetchMembers(invocation);
-        this.unreachablePorts = fetchUnreachablePorts(invocation);
-        ControlClient.NodeResponse response = invocation.request("GET", "/incomplete-queues", null);
+    private ClusterStatus(Invocation call) {
+        this.call = call;
+        this.nodes = call.client().get("/nodes");
+        this.overview = call.client().get("/overview");
+        this.features = call.client().get("/feature-flags");
+        this.members = fetchMembers(call);
+        this.unreachablePorts = fetchUnreachablePorts(call);
+        ControlClient.Response response = call.request("GET", "/incomplete-queues", null);
         this.incompleteQueues =
                 response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
-    static void print(Invocation invocation) {
-        if (invocation.formatter().equals("csv")) {
+    static void print(Invocation call) {
+        if (call.formatter().equals("csv")) {
             throw new UsageException("Error (argument validation): this command does not support csv");
         }
-        String state = invocation.client().state();
+        String state = call.client().state();
         if (NOT_SERVING_STATES.contains(state)) {
-            JsonNode members = fetchMembers(invocation);
-            JsonNode unreachablePorts = fetchUnreachablePorts(invocation);
-            if (invocation.isJson()) {
-                invocation.print(
+            JsonNode members = fetchMembers(call);
+            JsonNode unreachablePorts = fetchUnreachablePorts(call);
+            if (call.isJson()) {
+                call.print(
                         ValueFormatter.newObject().set("members", members).set("unreachable_ports", unreachablePorts));
             } else {
                 String ports = portLines(unreachablePorts);
-                invocation.print(
-                        memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS_HEADING + "\n\n" + ports));
+                call.print(memberLines(members) + (ports.isEmpty() ? "" : "\n\n" + PORTS_HEADING + "\n\n" + ports));
             }
             // Scripts repeat this command until it succeeds, to wait for the node.
             throw CtlException.error(
-                    CtlException.USAGE, "node " + invocation.node() + " does not serve clients: it is " + state);
+                    CtlException.USAGE, "node " + call.node() + " does not serve clients: it is " + state);
         }
-        ClusterStatus status = new ClusterStatus(invocation);
-        if (invocation.isJson()) {
-            invocation.print(status.json().put("state", state));
+        ClusterStatus status = new ClusterStatus(call);
+        if (call.isJson()) {
+            call.print(status.json().put("state", state));
         } else {
             status.printText(state);
         }
     }
 
     /** Returns an empty list for a node of release 0.2.0. */
-    private static JsonNode fetchMembers(Invocation invocation) {
-        ControlClient.NodeResponse response = invocation.request("GET", "/members", null);
+    private static JsonNode fetchMembers(Invocation call) {
+        ControlClient.Response response = call.request("GET", "/members", null);
         return response.isMissing()
-                ? ValueFormatter.NODE_FACTORY.arrayNode()
+                ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.requireOk(response).body();
     }
 
-    private static @Nullable JsonNode fetchUnreachablePorts(Invocation invocation) {
-        ControlClient.NodeResponse response = invocation.request("GET", "/node/process/unreachable-ports/all", null);
+    private static @Nullable JsonNode fetchUnreachablePorts(Invocation call) {
+        ControlClient.Response response = call.request("GET", "/node/process/unreachable-ports/all", null);
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
@@ -95,8 +94,8 @@ final class ClusterStatus {
         return unreachablePorts == null
                 ? ""
                 : unreachablePorts.values().stream()
-                        .map(element -> ControlClient.JSON
-                                .treeToValue(element, UnreachablePorts.class)
+                        .map(ports -> ControlClient.JSON
+                                .treeToValue(ports, UnreachablePorts.class)
                                 .describe())
                         .collect(joiningLines());
     }
@@ -115,29 +114,28 @@ final class ClusterStatus {
                     .append(": ")
                     .append(member.hasNonNull(key) ? member.path(key).asString() : "unknown");
         }
-        member.path("waits_for")
-                .forEach(element -> line.append("\n  waits for ").append(element.asString("")));
+        member.path("waits_for").forEach(item -> line.append("\n  waits for ").append(item.asString("")));
         JsonNode setAside = member.path("set_aside");
-        JsonNode listedQueues = setAside.path("first");
-        listedQueues.forEach(element -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(element)));
-        int omittedCount = setAside.path("queues").asInt(0) - listedQueues.size();
-        if (omittedCount > 0) {
-            line.append("\n  and messages of ").append(omittedCount).append(" more queues: see list_set_aside");
+        JsonNode listed = setAside.path("first");
+        listed.forEach(item -> line.append("\n  has set aside ").append(SetAsideVerbs.describe(item)));
+        int omitted = setAside.path("queues").asInt(0) - listed.size();
+        if (omitted > 0) {
+            line.append("\n  and messages of ").append(omitted).append(" more queues: see list_set_aside");
         }
-        if (!listedQueues.isEmpty()) {
+        if (!listed.isEmpty()) {
             line.append("\n  ").append(SetAsideVerbs.advice(name(member)));
         }
         return line.toString();
     }
 
     private Optional<JsonNode> member(JsonNode node) {
-        return select(members, element -> name(element).equals(name(node))).stream()
+        return select(members, member -> name(member).equals(name(node))).stream()
                 .findFirst();
     }
 
     private String maintenance(JsonNode node) {
         return member(node)
-                        .filter(element -> element.path("drained").asBoolean(false))
+                        .filter(member -> member.path("drained").asBoolean(false))
                         .isPresent()
                 ? "marked for maintenance"
                 : "not under maintenance";
@@ -160,8 +158,8 @@ final class ClusterStatus {
     }
 
     private void printText(String state) {
-        invocation.printInfo("Cluster status of node " + invocation.node() + " ...");
-        NodeStatus.warnIfPaused(invocation, state);
+        call.printInfo("Cluster status of node " + call.node() + " ...");
+        NodeStatus.warnIfPaused(call, state);
         printSection(
                 "Basics",
                 "Cluster name: " + overview.path("cluster_name").asString("")
@@ -209,8 +207,8 @@ final class ClusterStatus {
         if (incompleteQueues != null && !incompleteQueues.isEmpty()) {
             printSection("Incomplete queues", SafetyVerbs.formatIncompleteQueues(incompleteQueues));
         }
-        invocation.print("Feature flags\n");
-        features.forEach(flag -> invocation.print(
+        call.print("Feature flags\n");
+        features.forEach(flag -> call.print(
                 "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
     }
 
@@ -231,13 +229,13 @@ final class ClusterStatus {
     }
 
     private String zoneLines() {
-        String nodesWithoutZone = select(nodes, node -> !node.hasNonNull("zone")).stream()
+        String unzoned = select(nodes, node -> !node.hasNonNull("zone")).stream()
                 .map(ClusterStatus::name)
                 .collect(Collectors.joining(", "));
         return zones().entrySet().stream()
                         .map(zone -> "Zone: " + zone.getKey() + ", nodes: " + String.join(", ", zone.getValue()))
                         .collect(joiningLines())
-                + (nodesWithoutZone.isEmpty() ? "" : "\nWithout a zone: " + nodesWithoutZone);
+                + (unzoned.isEmpty() ? "" : "\nWithout a zone: " + unzoned);
     }
 
     private String runtime(JsonNode node) {
@@ -258,7 +256,7 @@ final class ClusterStatus {
     }
 
     private void printSection(String heading, String text) {
-        invocation.print(heading + "\n\n" + text + "\n");
+        call.print(heading + "\n\n" + text + "\n");
     }
 
     private ObjectNode json() {
@@ -277,11 +275,11 @@ final class ClusterStatus {
         ObjectNode versions = ValueFormatter.newObject();
         ObjectNode partitions = ValueFormatter.newObject();
         for (JsonNode node : runningNodes()) {
-            var nodeListeners = ValueFormatter.NODE_FACTORY.arrayNode();
+            var nodeListeners = ValueFormatter.NODES.arrayNode();
             select(
                             overview.path("listeners"),
-                            element -> element.path("node").asString("").equals(name(node)))
-                    .forEach(element -> nodeListeners.add(ListenerFormatter.json(element)));
+                            listener -> listener.path("node").asString("").equals(name(node)))
+                    .forEach(listener -> nodeListeners.add(ListenerFormatter.json(listener)));
             listeners.set(name(node), nodeListeners);
             maintenance.put(name(node), maintenance(node));
             versions.set(
@@ -303,7 +301,7 @@ final class ClusterStatus {
         json.set("maintenance_status", maintenance);
         json.set("members", members);
         json.set("partitions", partitions);
-        json.set("ram_nodes", ValueFormatter.NODE_FACTORY.arrayNode());
+        json.set("ram_nodes", ValueFormatter.NODES.arrayNode());
         json.set(
                 "running_nodes",
                 ValueFormatter.toNode(

@@ -49,66 +49,62 @@ final class ConnectionVerbs {
                         .withArguments("<connection pid> <explanation>"));
     }
 
-    private static void close(Invocation invocation) {
-        JsonNode connections = invocation.client().get("/connections");
-        String connectionId = invocation.argument(0);
-        invocation.printInfo("Closing connection " + connectionId + ", reason: " + invocation.argument(1) + "...");
-        if (connectionId.startsWith("<") && !connectionId.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
-            throw CtlException.error(
-                    CtlException.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + connectionId + "\"}");
+    private static void close(Invocation call) {
+        JsonNode connections = call.client().get("/connections");
+        String id = call.arg(0);
+        call.printInfo("Closing connection " + id + ", reason: " + call.arg(1) + "...");
+        if (id.startsWith("<") && !id.matches("<.+\\.[0-9]+\\.[0-9]+\\.[0-9]+>")) {
+            throw CtlException.error(CtlException.UNAVAILABLE, "Error:\n{:invalid_pid_syntax, \"" + id + "\"}");
         }
         closeMatching(
-                invocation,
+                call,
                 connections,
-                connection -> Pids.ofConnection(connection).equals(connectionId)
-                        || connection.path("name").asString("").equals(connectionId),
-                invocation.argument(1));
+                connection -> Pids.ofConnection(connection).equals(id)
+                        || connection.path("name").asString("").equals(id),
+                call.arg(1));
     }
 
-    private static void closeAll(Invocation invocation) {
-        JsonNode connections = invocation.client().get("/connections");
-        String vhost = invocation.options().get("vhost");
-        String explanation = invocation.argument(0);
-        String scope =
-                vhost != null ? "in vhost " + vhost : invocation.has("global") ? "" : "on node " + invocation.node();
-        invocation.printInfo("Closing all connections " + scope + ", reason: " + explanation + "...");
-        int closedCount = closeMatching(
-                invocation,
+    private static void closeAll(Invocation call) {
+        JsonNode connections = call.client().get("/connections");
+        String vhost = call.options().get("vhost");
+        String explanation = call.arg(0);
+        String scope = vhost != null ? "in vhost " + vhost : call.has("global") ? "" : "on node " + call.node();
+        call.printInfo("Closing all connections " + scope + ", reason: " + explanation + "...");
+        int closed = closeMatching(
+                call,
                 connections,
                 connection -> vhost != null
                         ? connection.path("vhost").asString("").equals(vhost)
-                        : invocation.has("global")
-                                || connection.path("node").asString("").equals(invocation.node()),
+                        : call.has("global")
+                                || connection.path("node").asString("").equals(call.node()),
                 explanation);
-        invocation.printOutcome("Closed " + closedCount + " connections");
+        call.printOutcome("Closed " + closed + " connections");
     }
 
-    private static void closeUserConnections(Invocation invocation) {
-        JsonNode connections = invocation.client().get("/connections");
-        invocation.printInfo("Closing connections of user " + invocation.argument(0) + ", reason: "
-                + invocation.argument(1) + "...");
+    private static void closeUserConnections(Invocation call) {
+        JsonNode connections = call.client().get("/connections");
+        call.printInfo("Closing connections of user " + call.arg(0) + ", reason: " + call.arg(1) + "...");
         closeMatching(
-                invocation,
+                call,
                 connections,
-                connection -> connection.path("user").asString("").equals(invocation.argument(0)),
-                invocation.argument(1));
+                connection -> connection.path("user").asString("").equals(call.arg(0)),
+                call.arg(1));
     }
 
-    private static int closeMatching(
-            Invocation invocation, JsonNode connections, Predicate<JsonNode> filter, String reason) {
-        int limit = invocation.countOption("limit");
-        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(invocation.countOption("per-connection-delay"));
-        int closedCount = 0;
+    private static int closeMatching(Invocation call, JsonNode connections, Predicate<JsonNode> filter, String reason) {
+        int limit = call.countOption("limit");
+        long pauseNanos = TimeUnit.MILLISECONDS.toNanos(call.countOption("per-connection-delay"));
+        int closed = 0;
         for (JsonNode connection : connections) {
-            if (filter.test(connection) && (limit == 0 || closedCount < limit)) {
+            if (filter.test(connection) && (limit == 0 || closed < limit)) {
                 String path = PercentEncoding.path(
                         "connections", connection.path("name").asString(""));
-                if (invocation.client().request("DELETE", path, null, reason).isOk()) {
-                    closedCount++;
+                if (call.client().request("DELETE", path, null, reason).isOk()) {
+                    closed++;
                     LockSupport.parkNanos(pauseNanos);
                 }
             }
         }
-        return closedCount;
+        return closed;
     }
 }

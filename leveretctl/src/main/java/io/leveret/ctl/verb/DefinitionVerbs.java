@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -55,41 +55,39 @@ final class DefinitionVerbs {
                                 Option.ignored("--skip-if-unchanged", "")));
     }
 
-    private static void export(Invocation invocation) {
-        Path directory = Path.of(invocation.argument(0)).toAbsolutePath().getParent();
-        boolean toStdout = invocation.argument(0).equals("-");
-        if (!toStdout && (directory == null || !Files.isDirectory(directory))) {
-            throw UsageException.badArgument("Directory " + directory + " does not exist");
+    private static void export(Invocation call) {
+        Path dir = Path.of(call.arg(0)).toAbsolutePath().getParent();
+        boolean toStdout = call.arg(0).equals("-");
+        if (!toStdout && (dir == null || !Files.isDirectory(dir))) {
+            throw UsageException.badArgument("Directory " + dir + " does not exist");
         }
-        if (!invocation.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
+        if (!call.options().getOrDefault("format", "json").equalsIgnoreCase("json")) {
             throw UsageException.badArgument("only the format json is written");
         }
-        JsonNode definitions = invocation.client().get("/definitions");
+        JsonNode definitions = call.client().get("/definitions");
         if (toStdout) {
-            invocation.print(definitions.toString());
+            call.print(definitions.toString());
             return;
         }
-        invocation.printInfo("Exporting definitions in JSON to a file at \"" + invocation.argument(0) + "\" ...");
+        call.printInfo("Exporting definitions in JSON to a file at \"" + call.arg(0) + "\" ...");
         try {
-            Files.writeString(Path.of(invocation.argument(0)), definitions.toString());
+            Files.writeString(Path.of(call.arg(0)), definitions.toString());
         } catch (IOException e) {
-            throw CtlException.error(
-                    CtlException.SOFTWARE, "cannot write " + invocation.argument(0) + ": " + Causes.describe(e));
+            throw CtlException.error(CtlException.SOFTWARE, "cannot write " + call.arg(0) + ": " + Causes.describe(e));
         }
     }
 
-    private static void importFile(Invocation invocation) {
-        boolean fromStdin =
-                invocation.arguments().isEmpty() || invocation.argument(0).equals("-");
-        if (!fromStdin && !Files.isReadable(Path.of(invocation.argument(0)))) {
-            throw UsageException.badArgument("File " + invocation.argument(0) + " does not exist");
+    private static void importFile(Invocation call) {
+        boolean fromStdin = call.args().isEmpty() || call.arg(0).equals("-");
+        if (!fromStdin && !Files.isReadable(Path.of(call.arg(0)))) {
+            throw UsageException.badArgument("File " + call.arg(0) + " does not exist");
         }
-        invocation.announce(
+        call.announce(
                 fromStdin
                         ? "Importing definitions in JSON from standard input ..."
-                        : "Importing definitions in JSON from a file at \"" + invocation.argument(0) + "\" ...");
-        String path = invocation.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
-        NodeResponse response = sendWithProgress(invocation, path, read(invocation, fromStdin));
+                        : "Importing definitions in JSON from a file at \"" + call.arg(0) + "\" ...");
+        String path = call.has("dry-run") ? "/definitions?dry-run=true" : "/definitions?report=true";
+        Response response = sendWithProgress(call, path, read(call, fromStdin));
         if (!response.isOk()) {
             Matcher vhost = NO_VHOST.matcher(response.reason());
             if (response.reason().lines().count() == 1 && vhost.find()) {
@@ -97,57 +95,54 @@ final class DefinitionVerbs {
             }
             throw CtlException.error(CtlException.UNAVAILABLE, response.reason());
         }
-        if (invocation.isJson()) {
-            invocation.print(response.body().toString());
+        if (call.isJson()) {
+            call.print(response.body().toString());
         } else {
-            printReport(invocation, ControlClient.JSON.treeToValue(response.body(), ImportReport.class));
+            printReport(call, ControlClient.JSON.treeToValue(response.body(), ImportReport.class));
         }
     }
 
-    private static NodeResponse sendWithProgress(Invocation invocation, String path, Map<?, ?> definitions) {
+    private static Response sendWithProgress(Invocation call, String path, Map<?, ?> definitions) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "import progress"));
         // A failed progress request stops only the progress reports.
         Future<?> progressTask = timer.scheduleWithFixedDelay(
-                () -> printProgress(invocation),
-                PROGRESS_INTERVAL_SECONDS,
-                PROGRESS_INTERVAL_SECONDS,
-                TimeUnit.SECONDS);
+                () -> printProgress(call), PROGRESS_INTERVAL_SECONDS, PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS);
         try {
-            return invocation.request("POST", path, definitions);
+            return call.request("POST", path, definitions);
         } finally {
             progressTask.cancel(true);
             timer.shutdown();
         }
     }
 
-    private static void printProgress(Invocation invocation) {
-        for (JsonNode element : invocation.client().get("/node/imports")) {
-            ImportProgress progress = ControlClient.JSON.treeToValue(element, ImportProgress.class);
+    private static void printProgress(Invocation call) {
+        for (JsonNode json : call.client().get("/node/imports")) {
+            ImportProgress progress = ControlClient.JSON.treeToValue(json, ImportProgress.class);
             if (progress.total() >= MIN_CHANGES_FOR_PROGRESS
                     && !Thread.currentThread().isInterrupted()) {
-                invocation.printInfo(progress.done() + " of " + progress.total() + " changes are made ...");
+                call.printInfo(progress.done() + " of " + progress.total() + " changes are made ...");
             }
         }
     }
 
-    private static void printReport(Invocation invocation, ImportReport report) {
-        if (invocation.has("dry-run") || invocation.has("report")) {
-            report.objects().forEach(object -> invocation.print(object.line()));
-            invocation.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
+    private static void printReport(Invocation call, ImportReport report) {
+        if (call.has("dry-run") || call.has("report")) {
+            report.objects().forEach(object -> call.print(object.line()));
+            call.print((report.isImported() ? "Imported: " : "Nothing was changed. An import would give: ")
                     + report.summary() + ".");
         } else {
-            report.remarks().forEach(invocation::printInfo);
+            report.remarks().forEach(call::printInfo);
             // Scripts expect this message from RabbitMQ, although the import has already completed.
-            invocation.printInfo(
+            call.printInfo(
                     "Successfully started definition import. This process is asynchronous and can take some time.");
         }
     }
 
-    private static Map<?, ?> read(Invocation invocation, boolean fromStdin) {
+    private static Map<?, ?> read(Invocation call, boolean fromStdin) {
         String error;
         try {
-            byte[] file = fromStdin ? System.in.readAllBytes() : Files.readAllBytes(Path.of(invocation.argument(0)));
+            byte[] file = fromStdin ? System.in.readAllBytes() : Files.readAllBytes(Path.of(call.arg(0)));
             if (LenientJson.read(file) instanceof Map<?, ?> definitions) {
                 return definitions;
             }

@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ArrayNode;
 /** A value as {@code eval} prints it: in Erlang's syntax on one line, or as JSON. Deterministic. */
 record ErlangTerm(String text, JsonNode json) {
     static ErlangTerm of(boolean value) {
-        return new ErlangTerm(String.valueOf(value), ValueFormatter.NODE_FACTORY.booleanNode(value));
+        return new ErlangTerm(String.valueOf(value), ValueFormatter.NODES.booleanNode(value));
     }
 
     static ErlangTerm atom(String name) {
@@ -21,28 +21,26 @@ record ErlangTerm(String text, JsonNode json) {
     }
 
     static ErlangTerm binary(String text) {
-        String encoding = text.chars().allMatch(each -> each < 128) ? "" : "/utf8";
+        String encoding = text.chars().allMatch(c -> c < 128) ? "" : "/utf8";
         return new ErlangTerm("<<" + quote(text, "\"") + encoding + ">>", ValueFormatter.toNode(text));
     }
 
     static ErlangTerm atoms(List<JsonNode> names) {
-        return join(
-                "[", names.stream().map(element -> atom(element.asString(""))).toList(), "]");
+        return join("[", names.stream().map(name -> atom(name.asString(""))).toList(), "]");
     }
 
-    static ErlangTerm list(ErlangTerm... elements) {
-        return join("[", List.of(elements), "]");
+    static ErlangTerm list(ErlangTerm... terms) {
+        return join("[", List.of(terms), "]");
     }
 
-    static ErlangTerm tuple(ErlangTerm... elements) {
-        return join("{", List.of(elements), "}");
+    static ErlangTerm tuple(ErlangTerm... terms) {
+        return join("{", List.of(terms), "}");
     }
 
-    private static ErlangTerm join(String open, List<ErlangTerm> elements, String close) {
-        ArrayNode json = ValueFormatter.NODE_FACTORY.arrayNode();
-        elements.forEach(term -> json.add(term.json));
-        return new ErlangTerm(
-                elements.stream().map(ErlangTerm::text).collect(Collectors.joining(",", open, close)), json);
+    private static ErlangTerm join(String open, List<ErlangTerm> terms, String close) {
+        ArrayNode json = ValueFormatter.NODES.arrayNode();
+        terms.forEach(term -> json.add(term.json));
+        return new ErlangTerm(terms.stream().map(ErlangTerm::text).collect(Collectors.joining(",", open, close)), json);
     }
 
     private static String quote(String text, String quote) {

@@ -67,24 +67,19 @@ final class EvalVerbs {
                                 "eval",
                                 Group.OPERATIONS,
                                 "Handles the Erlang expressions that Puppet, Chef and cluster scripts use",
-                                invocation -> eval(
-                                        invocation,
-                                        invocation.arguments().isEmpty()
-                                                ? readExpression(invocation)
-                                                : invocation.argument(0)))
+                                call -> eval(call, call.args().isEmpty() ? readExpression(call) : call.arg(0)))
                         .withArguments("[<expression>]", 0, Verb.ANY_NUMBER),
                 Verb.of(
                                 "eval_file",
                                 Group.OPERATIONS,
                                 "As 'eval', with the expression in a file",
-                                invocation -> eval(invocation, readExpression(invocation)))
+                                call -> eval(call, readExpression(call)))
                         .withArguments("<file_path>", 1, Verb.ANY_NUMBER));
     }
 
     /** Reads the expression from the file argument, or else from standard input. */
-    private static String readExpression(Invocation invocation) {
-        try (InputStream in =
-                invocation.arguments().isEmpty() ? System.in : Files.newInputStream(Path.of(invocation.argument(0)))) {
+    private static String readExpression(Invocation call) {
+        try (InputStream in = call.args().isEmpty() ? System.in : Files.newInputStream(Path.of(call.arg(0)))) {
             byte[] bytes = in.readNBytes(MAX_EXPRESSION_BYTES + 1);
             if (bytes.length > MAX_EXPRESSION_BYTES) {
                 throw UsageException.badArgument("the expression is longer than 64 KiB");
@@ -95,58 +90,57 @@ final class EvalVerbs {
         }
     }
 
-    private static void eval(Invocation invocation, String text) {
+    private static void eval(Invocation call, String text) {
         ErlangExpression expression = ErlangExpression.of(text);
         if (!expression.shape().endsWith(".")) {
             throw CtlException.error(CtlException.USAGE, "syntax error: an expression must end with a full stop");
         }
-        ErlangTerm value = evaluate(invocation, expression);
-        invocation.printResult(value.text(), HealthVerbs.okResult(invocation).set("value", value.json()));
+        ErlangTerm value = evaluate(call, expression);
+        call.printResult(value.text(), HealthVerbs.okResult(call).set("value", value.json()));
     }
 
-    private static ErlangTerm evaluate(Invocation invocation, ErlangExpression expression) {
+    private static ErlangTerm evaluate(Invocation call, ErlangExpression expression) {
         return switch (expression.shape()) {
-            case "rabbit_access_control:check_user_pass_login($,$)." -> checkLogin(invocation, expression);
-            case "node()." -> constant(invocation, atom(invocation.node()));
-            case "rabbit_misc:version()." -> constant(invocation, string(RabbitMq.VERSION));
-            case "rabbit_mnesia:node_type()." -> constant(invocation, atom("disc"));
-            case "application:get_env(rabbit,plugins_dir)." -> constant(invocation, atom("undefined"));
+            case "rabbit_access_control:check_user_pass_login($,$)." -> checkLogin(call, expression);
+            case "node()." -> constant(call, atom(call.node()));
+            case "rabbit_misc:version()." -> constant(call, string(RabbitMq.VERSION));
+            case "rabbit_mnesia:node_type()." -> constant(call, atom("disc"));
+            case "application:get_env(rabbit,plugins_dir)." -> constant(call, atom("undefined"));
             case "rabbit:is_running().",
                     "rabbit_nodes:is_running(node(),rabbit).",
                     "lists:keymember(rabbit,1,application:which_applications())." ->
-                ErlangTerm.of(HealthVerbs.fetchState(invocation).equals("running"));
+                ErlangTerm.of(HealthVerbs.fetchState(call).equals("running"));
             case "rabbit_mnesia:is_clustered()." ->
-                ErlangTerm.of(invocation.client().get("/nodes").size() > 1);
-            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." ->
-                nodes(invocation, node -> true);
+                ErlangTerm.of(call.client().get("/nodes").size() > 1);
+            case "rabbit_mnesia:cluster_nodes(all).", "mnesia:system_info(db_nodes)." -> nodes(call, node -> true);
             case "rabbit_mnesia:cluster_nodes(running).",
                     "mnesia:system_info(running_db_nodes).",
-                    "rabbit_nodes:list_running()." -> nodes(invocation, EvalVerbs::isRunning);
-            case "nodes()." -> nodes(invocation, node -> isRunning(node) && !isTarget(invocation, node));
+                    "rabbit_nodes:list_running()." -> nodes(call, EvalVerbs::isRunning);
+            case "nodes()." -> nodes(call, node -> isRunning(node) && !isTarget(call, node));
             case "rabbit_node_monitor:partitions()." ->
-                atoms(invocation.client().get("/nodes").values().stream()
-                        .filter(node -> isTarget(invocation, node))
+                atoms(call.client().get("/nodes").values().stream()
+                        .filter(node -> isTarget(call, node))
                         .flatMap(node -> node.path("partitions").values().stream())
                         .toList());
             case "rabbit_nodes:cluster_name()." ->
-                binary(invocation.client().get("/cluster-name").path("name").asString(""));
-            default -> throw unsupportedExpression(invocation, expression.shape());
+                binary(call.client().get("/cluster-name").path("name").asString(""));
+            default -> throw unsupportedExpression(call, expression.shape());
         };
     }
 
     /** Contacts the node before returning a constant, because scripts treat any result as proof that it is up. */
-    private static ErlangTerm constant(Invocation invocation, ErlangTerm value) {
-        HealthVerbs.fetchState(invocation);
+    private static ErlangTerm constant(Invocation call, ErlangTerm value) {
+        HealthVerbs.fetchState(call);
         return value;
     }
 
-    private static ErlangTerm checkLogin(Invocation invocation, ErlangExpression expression) {
+    private static ErlangTerm checkLogin(Invocation call, ErlangExpression expression) {
         if (expression.strings().size() != 2) {
-            throw unsupportedExpression(invocation, expression.shape());
+            throw unsupportedExpression(call, expression.shape());
         }
         String name = expression.strings().get(0);
-        JsonNode user = UserVerbs.verifyCredentials(
-                invocation, name, expression.strings().get(1));
+        JsonNode user =
+                UserVerbs.verifyCredentials(call, name, expression.strings().get(1));
         if (user == null) {
             return tuple(atom("refused"), binary(name), string("user '~ts' - invalid credentials"), list(binary(name)));
         }
@@ -157,8 +151,8 @@ final class EvalVerbs {
         return tuple(atom("ok"), tuple(atom("user"), binary(name), tags, list(backend)));
     }
 
-    private static ErlangTerm nodes(Invocation invocation, Predicate<JsonNode> filter) {
-        return atoms(invocation.client().get("/nodes").values().stream()
+    private static ErlangTerm nodes(Invocation call, Predicate<JsonNode> filter) {
+        return atoms(call.client().get("/nodes").values().stream()
                 .filter(filter)
                 .map(node -> node.path("name"))
                 .toList());
@@ -168,11 +162,11 @@ final class EvalVerbs {
         return node.path("running").asBoolean(false);
     }
 
-    private static boolean isTarget(Invocation invocation, JsonNode node) {
-        return node.path("name").asString("").equals(invocation.node());
+    private static boolean isTarget(Invocation call, JsonNode node) {
+        return node.path("name").asString("").equals(call.node());
     }
 
-    private static CtlException unsupportedExpression(Invocation invocation, String shape) {
+    private static CtlException unsupportedExpression(Invocation call, String shape) {
         String advice = shape.contains("application:set_env")
                 ? "Put the setting into rabbitmq.conf, and restart the node"
                 : ALTERNATIVES
@@ -180,8 +174,8 @@ final class EvalVerbs {
                         .map(line -> List.of(line.split(" ")))
                         .filter(tokens -> tokens.stream().skip(1).anyMatch(shape::contains))
                         .findFirst()
-                        .map(tokens -> "Use '" + invocation.program() + " " + tokens.get(0) + "' instead")
-                        .orElse("'" + invocation.program() + " help' lists the commands to use instead");
+                        .map(tokens -> "Use '" + call.program() + " " + tokens.get(0) + "' instead")
+                        .orElse("'" + call.program() + " help' lists the commands to use instead");
         return CtlException.error(
                 CtlException.UNAVAILABLE,
                 "Leveret runs on Java, and cannot evaluate this Erlang expression. " + advice);

@@ -37,43 +37,41 @@ final class FeatureVerbs {
                         "check_if_any_deprecated_features_are_used",
                         Group.MONITORING,
                         "Always passes: Leveret deprecates nothing",
-                        invocation -> HealthVerbs.printPassed(
-                                invocation,
+                        call -> HealthVerbs.printPassed(
+                                call,
                                 "Checking if any deprecated features are used ...",
                                 "Cluster reported no deprecated features in use")),
                 Verb.of("list_feature_flags", Group.FEATURE_FLAGS, "Lists feature flags", FeatureVerbs::list)
                         .withColumns(COLUMNS));
     }
 
-    private static void list(Invocation invocation) {
-        Listing listing =
-                new Listing(invocation, Listing.requestedColumns(invocation, List.of("name", "state"), COLUMNS));
-        JsonNode flags = invocation.client().get("/feature-flags");
-        invocation.printInfo("Listing feature flags ...");
+    private static void list(Invocation call) {
+        Listing listing = new Listing(call, Listing.requestedColumns(call, List.of("name", "state"), COLUMNS));
+        JsonNode flags = call.client().get("/feature-flags");
+        call.printInfo("Listing feature flags ...");
         listing.addAll(flags).printStream();
     }
 
-    private static void listDeprecated(Invocation invocation) {
-        invocation.announce("Listing deprecated features" + (invocation.has("used") ? " in use" : "") + " ...");
-        new Listing(invocation, List.of()).printStream();
+    private static void listDeprecated(Invocation call) {
+        call.announce("Listing deprecated features" + (call.has("used") ? " in use" : "") + " ...");
+        new Listing(call, List.of()).printStream();
     }
 
-    private static void enable(Invocation invocation) {
-        String name = invocation.argument(0);
+    private static void enable(Invocation call) {
+        String name = call.arg(0);
         boolean isAll = name.equals("all");
-        List<JsonNode> flags = invocation.client().get("/feature-flags").values().stream()
+        List<JsonNode> flags = call.client().get("/feature-flags").values().stream()
                 .filter(flag -> isAll || flag.path("name").asString("").equals(name))
                 .toList();
-        invocation.printInfo(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
+        call.printInfo(isAll ? "Enabling all feature flags ..." : "Enabling feature flag \"" + name + "\" ...");
         if (!isAll && flags.isEmpty()) {
-            throw CtlException.error(
-                    CtlException.USAGE, "This feature flag is not supported by node " + invocation.node());
+            throw CtlException.error(CtlException.USAGE, "This feature flag is not supported by node " + call.node());
         }
         for (JsonNode flag : flags) {
             if (!flag.path("state").asString("").equals("enabled")) {
                 String path =
                         PercentEncoding.path("feature-flags", flag.path("name").asString(""), "enable");
-                invocation.call("PUT", path, null);
+                call.call("PUT", path, null);
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -52,11 +52,11 @@ final class FederationVerbs {
                         .withArguments("<link_id>"));
     }
 
-    private static void status(Invocation invocation) {
-        invocation.printInfo("Listing federation links on node " + invocation.node() + "...");
-        Listing listing = new Listing(invocation, List.copyOf(COLUMNS.keySet()));
-        for (JsonNode link : invocation.client().get("/federation-links")) {
-            if (invocation.has("only-down") && link.path("status").asString().equals("running")) {
+    private static void status(Invocation call) {
+        call.printInfo("Listing federation links on node " + call.node() + "...");
+        Listing listing = new Listing(call, List.copyOf(COLUMNS.keySet()));
+        for (JsonNode link : call.client().get("/federation-links")) {
+            if (call.has("only-down") && link.path("status").asString().equals("running")) {
                 continue;
             }
             Map<String, JsonNode> row = new TreeMap<>();
@@ -69,12 +69,12 @@ final class FederationVerbs {
         listing.printList();
     }
 
-    private static void restart(Invocation invocation) {
-        String id = invocation.argument(0);
-        invocation.printInfo("Restarting federation link " + id + " on node " + invocation.node());
-        for (JsonNode link : invocation.client().get("/federation-links")) {
+    private static void restart(Invocation call) {
+        String id = call.arg(0);
+        call.printInfo("Restarting federation link " + id + " on node " + call.node());
+        for (JsonNode link : call.client().get("/federation-links")) {
             if (link.path("id").asString().equals(id)) {
-                NodeResponse response = invocation.request(
+                Response response = call.request(
                         "POST",
                         PercentEncoding.path(
                                 "federation-links", link.path("vhost").asString(), id, "restart"),

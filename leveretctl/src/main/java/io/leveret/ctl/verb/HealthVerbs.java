@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -55,10 +55,10 @@ final class HealthVerbs {
                         "check_virtual_hosts",
                         Group.MONITORING,
                         "Health check that every vhost runs on the node",
-                        invocation -> printPassed(
-                                invocation,
-                                "Checking if all vhosts are running on node " + invocation.node() + " ...",
-                                "Node " + invocation.node() + " reported all vhosts as running")),
+                        call -> printPassed(
+                                call,
+                                "Checking if all vhosts are running on node " + call.node() + " ...",
+                                "Node " + call.node() + " reported all vhosts as running")),
                 Verb.of(
                         "is_booting",
                         Group.MONITORING,
@@ -83,60 +83,58 @@ final class HealthVerbs {
                         HealthVerbs::version));
     }
 
-    static ObjectNode okResult(Invocation invocation) {
-        return ValueFormatter.newObject().put("result", "ok").put("node", invocation.node());
+    static ObjectNode okResult(Invocation call) {
+        return ValueFormatter.newObject().put("result", "ok").put("node", call.node());
     }
 
-    static void printPassed(Invocation invocation, String progressMessage, String message) {
-        invocation.announce(progressMessage);
-        invocation.printResult(message, ValueFormatter.newObject().put("result", "ok"));
+    static void printPassed(Invocation call, String progress, String message) {
+        call.announce(progress);
+        call.printResult(message, ValueFormatter.newObject().put("result", "ok"));
     }
 
-    static NodeResponse runCheck(Invocation invocation, String... path) {
+    static Response runCheck(Invocation call, String... path) {
         List<String> segments = new ArrayList<>(List.of("health", "checks"));
         segments.addAll(List.of(path));
-        NodeResponse response = invocation.request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
+        Response response = call.request("GET", PercentEncoding.path(segments.toArray(String[]::new)), null);
         return response.status() == 503 && response.body().has("status") ? response : ControlClient.requireOk(response);
     }
 
     // ---- queues
 
-    private static void checkMirrors(Invocation invocation) {
-        NodeResponse response = runCheck(invocation, "node-is-mirror-sync-critical");
-        invocation.printInfo("Checking if node " + invocation.node()
-                + " is critical for data safety of any classic mirrored queues ...");
+    private static void checkMirrors(Invocation call) {
+        Response response = runCheck(call, "node-is-mirror-sync-critical");
+        call.printInfo(
+                "Checking if node " + call.node() + " is critical for data safety of any classic mirrored queues ...");
         if (response.isOk()) {
-            invocation.printResult(
-                    "Node " + invocation.node()
-                            + " reported no classic mirrored queues without online synchronised mirrors",
+            call.printResult(
+                    "Node " + call.node() + " reported no classic mirrored queues without online synchronised mirrors",
                     ValueFormatter.newObject().put("result", "ok"));
             return;
         }
         throw criticalFailure(
-                invocation,
+                call,
                 response,
                 "local classic mirrored queues without online synchronised mirrors",
-                "would lose its only synchronised replica (master) if node " + invocation.node() + " is stopped");
+                "would lose its only synchronised replica (master) if node " + call.node() + " is stopped");
     }
 
-    private static void checkQuorum(Invocation invocation) {
-        NodeResponse response = runCheck(invocation, "node-is-quorum-critical");
-        invocation.printInfo(
-                "Checking if node " + invocation.node() + " is critical for quorum of any queues/streams ...");
+    private static void checkQuorum(Invocation call) {
+        Response response = runCheck(call, "node-is-quorum-critical");
+        call.printInfo("Checking if node " + call.node() + " is critical for quorum of any queues/streams ...");
         if (!response.isOk()) {
             throw criticalFailure(
-                    invocation,
+                    call,
                     response,
                     "local queues with minimum online quorum",
-                    "will become unavailable if node " + invocation.node() + " stops");
+                    "will become unavailable if node " + call.node() + " stops");
         }
-        invocation.printResult(
-                "Node " + invocation.node() + " reported no quorum queues with minimum quorum",
+        call.printResult(
+                "Node " + call.node() + " reported no quorum queues with minimum quorum",
                 ValueFormatter.newObject().put("result", "ok"));
     }
 
     /** Describes why a check failed, and lists the affected queues. */
-    static String describeFailure(NodeResponse response) {
+    static String describeFailure(Response response) {
         return response.reason() + "."
                 + SafetyVerbs.networkProblems(response.body()).stream()
                         .map(line -> "\n" + line)
@@ -151,7 +149,7 @@ final class HealthVerbs {
      * the cluster itself as at risk.
      */
     private static CtlException criticalFailure(
-            Invocation invocation, NodeResponse response, String finding, String consequence) {
+            Invocation call, Response response, String finding, String consequence) {
         JsonNode queues = response.body().path("queues");
         ObjectNode findings = ValueFormatter.newObject();
         List<String> problems = SafetyVerbs.networkProblems(response.body());
@@ -159,12 +157,10 @@ final class HealthVerbs {
         if (!problems.isEmpty()) {
             findings.set("network_problems", ValueFormatter.toNode(problems));
         }
-        findings.put(
-                        "message",
-                        isClusterAtRisk ? response.reason() : "Node " + invocation.node() + " reported " + finding)
+        findings.put("message", isClusterAtRisk ? response.reason() : "Node " + call.node() + " reported " + finding)
                 .putArray("queues")
                 .addAll(queues.values());
-        return invocation.checkFailure(
+        return call.checkFailure(
                 isClusterAtRisk
                         ? "Error:\n" + describeFailure(response)
                         : queues.values().stream()
@@ -181,64 +177,64 @@ final class HealthVerbs {
 
     // ---- ports
 
-    static List<JsonNode> fetchListeners(Invocation invocation) {
-        return invocation.client().get("/node/listeners").values().stream()
-                .sorted(Comparator.comparingInt(element -> element.path("port").asInt(0)))
+    static List<JsonNode> fetchListeners(Invocation call) {
+        return call.client().get("/node/listeners").values().stream()
+                .sorted(Comparator.comparingInt(
+                        listener -> listener.path("port").asInt(0)))
                 .toList();
     }
 
-    private static void listeners(Invocation invocation) {
-        List<JsonNode> listeners = fetchListeners(invocation);
-        invocation.printInfo("Asking node " + invocation.node() + " to report its protocol listeners ...");
-        if (invocation.isJson()) {
-            ObjectNode object = okResult(invocation);
-            var list = object.putArray("listeners");
-            listeners.forEach(element -> list.add(ListenerFormatter.json(element)));
-            invocation.print(object);
+    private static void listeners(Invocation call) {
+        List<JsonNode> listeners = fetchListeners(call);
+        call.printInfo("Asking node " + call.node() + " to report its protocol listeners ...");
+        if (call.isJson()) {
+            ObjectNode json = okResult(call);
+            var list = json.putArray("listeners");
+            listeners.forEach(listener -> list.add(ListenerFormatter.json(listener)));
+            call.print(json);
             return;
         }
-        listeners.forEach(element -> invocation.print(ListenerFormatter.text("Interface", element)));
+        listeners.forEach(listener -> call.print(ListenerFormatter.text("Interface", listener)));
     }
 
-    private static void checkPort(Invocation invocation) {
-        String port = invocation.argument(0);
+    private static void checkPort(Invocation call) {
+        String port = call.arg(0);
         if (!port.matches("\\+?[0-9]+")) {
             throw UsageException.badArgument("Argument must be a positive integer");
         }
-        NodeResponse response = runCheck(invocation, "port-listener", port);
-        invocation.printInfo(
-                "Asking node " + invocation.node() + " if there's an active listener on port " + port + " ...");
+        Response response = runCheck(call, "port-listener", port);
+        call.printInfo("Asking node " + call.node() + " if there's an active listener on port " + port + " ...");
         if (!response.isOk()) {
-            throw invocation.checkFailure(
-                    "No listener for port " + port + " is active on node " + invocation.node()
+            throw call.checkFailure(
+                    "No listener for port " + port + " is active on node " + call.node()
                             + ". Found listeners that use the following ports: "
                             + joinValues(response.body().path("ports")),
-                    okResult(invocation)
+                    okResult(call)
                             .put("missing", port)
                             .set("ports", response.body().path("ports")));
         }
-        invocation.printResult(
-                "A listener for port " + port + " is running on node " + invocation.node() + ".",
-                okResult(invocation).put("port", port));
+        call.printResult(
+                "A listener for port " + port + " is running on node " + call.node() + ".",
+                okResult(call).put("port", port));
     }
 
-    private static void checkProtocol(Invocation invocation) {
-        String protocol = invocation.argument(0);
-        NodeResponse response = runCheck(invocation, "protocol-listener", protocol);
-        invocation.printInfo("Asking node " + invocation.node() + " if there's an active listener for protocol "
-                + protocol + " ...");
+    private static void checkProtocol(Invocation call) {
+        String protocol = call.arg(0);
+        Response response = runCheck(call, "protocol-listener", protocol);
+        call.printInfo(
+                "Asking node " + call.node() + " if there's an active listener for protocol " + protocol + " ...");
         if (!response.isOk()) {
-            throw invocation.checkFailure(
-                    "Error:\nNo listener for protocol " + protocol + " is active on node " + invocation.node()
+            throw call.checkFailure(
+                    "Error:\nNo listener for protocol " + protocol + " is active on node " + call.node()
                             + ". Found listeners for the following protocols: "
                             + joinValues(response.body().path("protocols")),
-                    okResult(invocation)
+                    okResult(call)
                             .put("missing", protocol)
                             .set("protocols", response.body().path("protocols")));
         }
-        invocation.printResult(
-                "A listener for protocol " + protocol + " is running on node " + invocation.node() + ".",
-                okResult(invocation).put("protocol", protocol));
+        call.printResult(
+                "A listener for protocol " + protocol + " is running on node " + call.node() + ".",
+                okResult(call).put("protocol", protocol));
     }
 
     private static String joinValues(JsonNode list) {
@@ -250,64 +246,61 @@ final class HealthVerbs {
 
     // ---- the broker
 
-    static String fetchState(Invocation invocation) {
-        return invocation.client().get("/node/process").path("state").asString("");
+    static String fetchState(Invocation call) {
+        return call.client().get("/node/process").path("state").asString("");
     }
 
-    private static String runningMessage(Invocation invocation) {
-        return "RabbitMQ on node " + invocation.node() + " is fully booted and running";
+    private static String runningMessage(Invocation call) {
+        return "RabbitMQ on node " + call.node() + " is fully booted and running";
     }
 
-    private static void checkRunning(Invocation invocation) {
-        invocation.printInfo("Checking if RabbitMQ is running on node " + invocation.node() + " ...");
-        String state = fetchState(invocation);
+    private static void checkRunning(Invocation call) {
+        call.printInfo("Checking if RabbitMQ is running on node " + call.node() + " ...");
+        String state = fetchState(call);
         if (!state.equals("running")) {
-            throw CtlException.error(CtlException.UNAVAILABLE, notRunningMessage(invocation, state));
+            throw CtlException.error(CtlException.UNAVAILABLE, notRunningMessage(call, state));
         }
-        invocation.printResult(
-                runningMessage(invocation), ValueFormatter.newObject().put("message", runningMessage(invocation)));
+        call.printResult(runningMessage(call), ValueFormatter.newObject().put("message", runningMessage(call)));
     }
 
-    private static String notRunningMessage(Invocation invocation, String state) {
-        return "RabbitMQ on node " + invocation.node()
+    private static String notRunningMessage(Invocation call, String state) {
+        return "RabbitMQ on node " + call.node()
                 + (state.equals("starting")
                         ? " is booting up"
                         : " is not running or has not fully booted yet (check with is_booting)");
     }
 
-    private static void printIsRunning(Invocation invocation) {
-        invocation.printInfo("Asking node " + invocation.node() + " for its status ...");
-        String state = fetchState(invocation);
+    private static void printIsRunning(Invocation call) {
+        call.printInfo("Asking node " + call.node() + " for its status ...");
+        String state = fetchState(call);
         boolean isRunning = state.equals("running");
-        String message = isRunning ? runningMessage(invocation) : notRunningMessage(invocation, state);
-        invocation.printResult(
+        String message = isRunning ? runningMessage(call) : notRunningMessage(call, state);
+        call.printResult(
                 message, ValueFormatter.newObject().put("result", isRunning).put("message", message));
     }
 
-    private static void printIsBooting(Invocation invocation) {
-        invocation.printInfo("Asking node " + invocation.node() + " for its boot status ...");
-        boolean isBooting = fetchState(invocation).equals("starting");
-        String message = "RabbitMQ on node " + invocation.node()
+    private static void printIsBooting(Invocation call) {
+        call.printInfo("Asking node " + call.node() + " for its boot status ...");
+        boolean isBooting = fetchState(call).equals("starting");
+        String message = "RabbitMQ on node " + call.node()
                 + (isBooting
                         ? " is booting"
                         : " is fully booted (check with is_running), stopped or has not started booting yet");
-        invocation.printResult(
+        call.printResult(
                 message, ValueFormatter.newObject().put("result", isBooting).put("message", message));
     }
 
-    private static void version(Invocation invocation) {
-        JsonNode overview = invocation.client().get("/overview");
-        invocation.printInfo("Asking node " + invocation.node() + " for its RabbitMQ version...");
+    private static void version(Invocation call) {
+        JsonNode overview = call.client().get("/overview");
+        call.printInfo("Asking node " + call.node() + " for its RabbitMQ version...");
         String version = overview.path("rabbitmq_version").asString("");
-        invocation.printResult(version, okResult(invocation).put("value", version));
+        call.printResult(version, okResult(call).put("value", version));
     }
 
-    private static void memory(Invocation invocation) {
-        JsonNode memory = invocation
-                .client()
-                .get(PercentEncoding.path("nodes", invocation.node()))
-                .path("memory");
-        invocation.printInfo("Reporting memory breakdown on node " + invocation.node() + "...");
+    private static void memory(Invocation call) {
+        JsonNode memory =
+                call.client().get(PercentEncoding.path("nodes", call.node())).path("memory");
+        call.printInfo("Reporting memory breakdown on node " + call.node() + "...");
         double total = Math.max(1, memory.path("total").path("rss").asDouble(1));
         List<Map.Entry<String, JsonNode>> categories = memory.properties().stream()
                 .filter(category -> category.getValue().isNumber())
@@ -315,18 +308,18 @@ final class HealthVerbs {
                                 category.getValue().doubleValue())
                         .reversed())
                 .toList();
-        ObjectNode object = ValueFormatter.newObject();
+        ObjectNode json = ValueFormatter.newObject();
         for (Map.Entry<String, JsonNode> category : categories) {
             long bytes = category.getValue().longValue();
             double percent = Math.round(bytes / total * 10_000) / 100.0;
-            object.putObject(category.getKey()).put("bytes", bytes).put("percentage", percent);
-            if (!invocation.isJson()) {
-                invocation.print(category.getKey() + ": "
-                        + MemoryUnit.of(invocation).format(category.getValue()) + " (" + percent + "%)");
+            json.putObject(category.getKey()).put("bytes", bytes).put("percentage", percent);
+            if (!call.isJson()) {
+                call.print(category.getKey() + ": " + MemoryUnit.of(call).format(category.getValue()) + " (" + percent
+                        + "%)");
             }
         }
-        if (invocation.isJson()) {
-            invocation.print(object);
+        if (call.isJson()) {
+            call.print(json);
         }
     }
 }

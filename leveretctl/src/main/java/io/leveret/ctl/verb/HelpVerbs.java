@@ -19,11 +19,7 @@ final class HelpVerbs {
     /** @param verbs all commands */
     static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
-                Verb.of(
-                                "help",
-                                Group.HELP,
-                                "Displays usage information for a command",
-                                invocation -> help(invocation, verbs.get()))
+                Verb.of("help", Group.HELP, "Displays usage information for a command", call -> help(call, verbs.get()))
                         .withArguments("[<command>]", 0, 1)
                         .withOptions(Option.flag("--list-commands", "Lists the commands without the usage line")),
                 Verb.of("version", Group.HELP, "Displays CLI tools version", HelpVerbs::version),
@@ -31,40 +27,40 @@ final class HelpVerbs {
                                 "autocomplete",
                                 Group.HELP,
                                 "Lists the commands that start with a prefix",
-                                invocation -> autocomplete(invocation, verbs.get()))
+                                call -> autocomplete(call, verbs.get()))
                         .withArguments("<prefix>"));
     }
 
-    private static void help(Invocation invocation, List<Verb> verbs) {
-        if (invocation.has("list-commands")) {
-            invocation.print(Help.commands(verbs));
+    private static void help(Invocation call, List<Verb> verbs) {
+        if (call.has("list-commands")) {
+            call.print(Help.commands(verbs));
             return;
         }
-        if (invocation.arguments().isEmpty()) {
-            invocation.print(Help.overview(invocation.program(), verbs));
+        if (call.args().isEmpty()) {
+            call.print(Help.overview(call.program(), verbs));
             return;
         }
-        Verb verb = Verb.find(verbs, invocation.argument(0));
+        Verb verb = Verb.find(verbs, call.arg(0));
         if (verb == null) {
-            throw CtlException.error(CtlException.USAGE, "\nCommand '" + invocation.argument(0) + "' not found.");
+            throw CtlException.error(CtlException.USAGE, "\nCommand '" + call.arg(0) + "' not found.");
         }
-        invocation.print(Help.of(verb, invocation.program()));
+        call.print(Help.of(verb, call.program()));
     }
 
     /** Reports the RabbitMQ version if invoked under a RabbitMQ name, because scripts compare it with 3.x. */
-    private static void version(Invocation invocation) {
+    private static void version(Invocation call) {
         String productVersion =
                 Objects.requireNonNullElse(HelpVerbs.class.getPackage().getImplementationVersion(), "unknown");
-        String version = invocation.program().startsWith("rabbitmq") ? RabbitMq.VERSION : productVersion;
-        ObjectNode json = HealthVerbs.okResult(invocation);
+        String version = call.program().startsWith("rabbitmq") ? RabbitMq.VERSION : productVersion;
+        ObjectNode json = HealthVerbs.okResult(call);
         json.putObject("value").put("version", version).put("product_version", productVersion);
-        invocation.printResult(version, json);
+        call.printResult(version, json);
     }
 
-    private static void autocomplete(Invocation invocation, List<Verb> verbs) {
+    private static void autocomplete(Invocation call, List<Verb> verbs) {
         verbs.stream()
                 .map(Verb::name)
-                .filter(name -> name.startsWith(invocation.argument(0)))
-                .forEach(invocation::print);
+                .filter(name -> name.startsWith(call.arg(0)))
+                .forEach(call::print);
     }
 }

@@ -12,8 +12,8 @@ final class ListenerFormatter {
      * Returns {@code interface: [::], port: 5672, protocol: amqp, purpose: …}. The caller supplies the first label,
      * whose case varies.
      */
-    static String text(String interfaceLabel, JsonNode listener) {
-        return interfaceLabel + ": " + formatAddress(listener) + ", port: "
+    static String text(String label, JsonNode listener) {
+        return label + ": " + formatAddress(listener) + ", port: "
                 + ValueFormatter.toPlainText(listener.path("port")) + ", protocol: " + protocol(listener)
                 + ", purpose: " + purpose(listener);
     }

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -61,68 +61,64 @@ final class ListenerVerbs {
                                 "cipher_suites",
                                 Group.MONITORING,
                                 "Lists cipher suites for TLS",
-                                invocation ->
-                                        printTlsParameters(invocation, "cipher suites", SSLParameters::getCipherSuites))
+                                call -> printTlsParameters(call, "cipher suites", SSLParameters::getCipherSuites))
                         .withOptions(Option.ignored("--all", ""), Option.ignored("--format", "<format>")),
                 Verb.of(
                         "tls_versions",
                         Group.MONITORING,
                         "Lists TLS versions",
-                        invocation -> printTlsParameters(invocation, "TLS versions", ListenerVerbs::versions)),
+                        call -> printTlsParameters(call, "TLS versions", ListenerVerbs::versions)),
                 Verb.of(
                         "suspend_listeners",
                         Group.OPERATIONS,
                         "Suspends the AMQP listeners. Existing connections stay open",
-                        invocation ->
-                                changeListenerState(invocation, "suspend", "no longer accept client connections!")),
+                        call -> changeListenerState(call, "suspend", "no longer accept client connections!")),
                 Verb.of(
                         "resume_listeners",
                         Group.OPERATIONS,
                         "Resumes the AMQP listeners",
-                        invocation -> changeListenerState(invocation, "resume", "now accept client connections")));
+                        call -> changeListenerState(call, "resume", "now accept client connections")));
     }
 
-    private static void changeListenerState(Invocation invocation, String action, String effect) {
-        invocation.call("POST", "/node/listeners/" + action, null);
-        invocation.printInfo("Will " + action + " client connection listeners on node " + invocation.node()
-                + ". The node will " + effect);
+    private static void changeListenerState(Invocation call, String action, String effect) {
+        call.call("POST", "/node/listeners/" + action, null);
+        call.printInfo(
+                "Will " + action + " client connection listeners on node " + call.node() + ". The node will " + effect);
     }
 
-    private static void checkConnectivity(Invocation invocation) {
-        List<JsonNode> listeners = HealthVerbs.fetchListeners(invocation);
-        invocation.printInfo("Testing TCP connections to all active listeners on node " + invocation.node() + " ...");
-        String host = invocation
-                .options()
-                .getOrDefault("address", invocation.client().address().host());
-        List<JsonNode> failed =
-                listeners.stream().filter(element -> !canConnect(host, element)).toList();
+    private static void checkConnectivity(Invocation call) {
+        List<JsonNode> listeners = HealthVerbs.fetchListeners(call);
+        call.printInfo("Testing TCP connections to all active listeners on node " + call.node() + " ...");
+        String host =
+                call.options().getOrDefault("address", call.client().address().host());
+        List<JsonNode> failed = listeners.stream()
+                .filter(listener -> !canConnect(host, listener))
+                .toList();
         if (!failed.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "Connection to ports of the following listeners on node " + invocation.node() + " failed: \n"
+                    "Connection to ports of the following listeners on node " + call.node() + " failed: \n"
                             + failed.stream()
-                                    .map(element -> ListenerFormatter.text("Interface", element))
+                                    .map(listener -> ListenerFormatter.text("Interface", listener))
                                     .collect(Collectors.joining("\n")));
         }
-        var json = ValueFormatter.newObject().put("node", invocation.node()).put("result", "ok");
+        var json = ValueFormatter.newObject().put("node", call.node()).put("result", "ok");
         var list = json.putArray("listeners");
-        listeners.forEach(element -> list.add(ListenerFormatter.json(element)));
+        listeners.forEach(listener -> list.add(ListenerFormatter.json(listener)));
         String ports = listeners.stream()
-                .map(element -> ValueFormatter.toPlainText(element.path("port")))
+                .map(listener -> ValueFormatter.toPlainText(listener.path("port")))
                 .collect(Collectors.joining(", "));
-        invocation.printResult(
-                "Successfully connected to ports " + ports + " on node " + invocation.node() + ".", json);
+        call.printResult("Successfully connected to ports " + ports + " on node " + call.node() + ".", json);
     }
 
     /** Connects to the listener's own address, or to the given host if it listens on all interfaces. */
     private static boolean canConnect(String host, JsonNode listener) {
-        String bindAddress = listener.path("ip_address").asString("");
-        boolean isWildcard = bindAddress.isEmpty() || bindAddress.equals("::") || bindAddress.equals("0.0.0.0");
+        String address = listener.path("ip_address").asString("");
+        boolean isWildcard = address.isEmpty() || address.equals("::") || address.equals("0.0.0.0");
         try (Socket socket = new Socket()) {
             socket.connect(
                     new InetSocketAddress(
-                            isWildcard ? host : bindAddress,
-                            listener.path("port").asInt(0)),
+                            isWildcard ? host : address, listener.path("port").asInt(0)),
                     CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException e) {
@@ -130,8 +126,8 @@ final class ListenerVerbs {
         }
     }
 
-    private static List<JsonNode> fetchExpiringCertificates(Invocation invocation, String path) {
-        NodeResponse response = invocation.request("GET", path, null);
+    private static List<JsonNode> fetchExpiring(Invocation call, String path) {
+        Response response = call.request("GET", path, null);
         if (response.status() != 503 || !response.body().has("expired")) {
             ControlClient.requireOk(response);
         }
@@ -145,16 +141,16 @@ final class ListenerVerbs {
                 + certificate.path("certfile_expires_on").asString("");
     }
 
-    private static void certificates(Invocation invocation) {
-        List<JsonNode> certificates = fetchExpiringCertificates(invocation, ALL_CERTIFICATES_PATH);
-        invocation.printInfo("Certificates of node " + invocation.node() + " ...");
-        if (invocation.isJson()) {
-            var json = ValueFormatter.NODE_FACTORY.arrayNode();
+    private static void certificates(Invocation call) {
+        List<JsonNode> certificates = fetchExpiring(call, ALL_CERTIFICATES_PATH);
+        call.printInfo("Certificates of node " + call.node() + " ...");
+        if (call.isJson()) {
+            var json = ValueFormatter.NODES.arrayNode();
             certificates.forEach(json::add);
-            invocation.print(json);
+            call.print(json);
             return;
         }
-        invocation.print(
+        call.print(
                 certificates.isEmpty()
                         ? "(none)"
                         : certificates.stream()
@@ -162,18 +158,18 @@ final class ListenerVerbs {
                                 .collect(Collectors.joining("\n")));
     }
 
-    private static void checkExpiration(Invocation invocation) {
-        String within = invocation.options().getOrDefault("within", "4");
-        String unit = invocation.options().getOrDefault("unit", "weeks");
+    private static void checkExpiration(Invocation call) {
+        String within = call.options().getOrDefault("within", "4");
+        String unit = call.options().getOrDefault("unit", "weeks");
         if (!within.matches("[0-9]{1,5}")
                 || !List.of("days", "weeks", "months", "years").contains(unit.toLowerCase(Locale.ROOT))) {
             throw UsageException.badArgument("--within must be a number, and --unit one of days, weeks, months, years");
         }
-        List<JsonNode> expiring = fetchExpiringCertificates(
-                invocation,
+        List<JsonNode> expiring = fetchExpiring(
+                call,
                 PercentEncoding.path(
                         "health", "checks", "certificate-expiration", within, unit.toLowerCase(Locale.ROOT)));
-        invocation.printInfo("Checking certificate expiration on node " + invocation.node() + " ...");
+        call.printInfo("Checking certificate expiration on node " + call.node() + " ...");
         String period = within + " " + (within.equals("1") ? unit.substring(0, unit.length() - 1) : unit);
         if (!expiring.isEmpty()) {
             throw CtlException.error(
@@ -183,38 +179,38 @@ final class ListenerVerbs {
                                     .map(ListenerVerbs::formatCertificate)
                                     .collect(Collectors.joining("\n")));
         }
-        invocation.printResult(
+        call.printResult(
                 "No certificates are expiring within " + period + ".",
                 ValueFormatter.newObject().put("result", "ok"));
     }
 
     /** Extracts a list from the local JVM's TLS defaults, which the nodes share. */
     @FunctionalInterface
-    private interface TlsParameterExtractor {
-        String[] extract(SSLParameters parameters);
+    private interface TlsExtractor {
+        String[] extract(SSLParameters params);
     }
 
-    private static String[] versions(SSLParameters parameters) {
-        return Arrays.stream(parameters.getProtocols())
+    private static String[] versions(SSLParameters params) {
+        return Arrays.stream(params.getProtocols())
                 .filter(name -> name.startsWith("TLS"))
                 .map(name -> name.toLowerCase(Locale.ROOT))
                 .sorted(Comparator.reverseOrder())
                 .toArray(String[]::new);
     }
 
-    private static void printTlsParameters(Invocation invocation, String label, TlsParameterExtractor extractor) {
+    private static void printTlsParameters(Invocation call, String label, TlsExtractor extractor) {
         List<String> names;
         try {
             names = List.of(extractor.extract(SSLContext.getDefault().getDefaultSSLParameters()));
         } catch (NoSuchAlgorithmException e) {
             throw CtlException.error(CtlException.SOFTWARE, "This Java has no TLS: " + e.getMessage());
         }
-        invocation.printInfo("Listing all " + label + " supported by the runtime...");
-        if (invocation.isJson()) {
+        call.printInfo("Listing all " + label + " supported by the runtime...");
+        if (call.isJson()) {
             String key = label.substring(label.indexOf(' ') + 1);
-            invocation.print(ValueFormatter.newObject().set(key, ValueFormatter.toNode(names)));
+            call.print(ValueFormatter.newObject().set(key, ValueFormatter.toNode(names)));
             return;
         }
-        names.forEach(invocation::print);
+        names.forEach(call::print);
     }
 }

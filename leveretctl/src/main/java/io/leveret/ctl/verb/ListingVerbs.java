@@ -143,7 +143,7 @@ public final class ListingVerbs {
                         .withOptions(Option.VHOST),
                 Verb.of("list_channels", Group.MONITORING, "Lists all channels in the node", ListingVerbs::listChannels)
                         .withColumns(CHANNEL_COLUMNS),
-                Verb.of("list_connections", Group.MONITORING, "Lists client connections", ListingVerbs::connections)
+                Verb.of("list_connections", Group.MONITORING, "Lists client connections", ListingVerbs::listConnections)
                         .withColumns(CONNECTION_COLUMNS),
                 Verb.of(
                                 "list_stomp_connections",
@@ -161,7 +161,7 @@ public final class ListingVerbs {
                 Verb.of("list_exchanges", Group.MONITORING, "Lists exchanges", ListingVerbs::listExchanges)
                         .withColumns(EXCHANGE_COLUMNS)
                         .withOptions(Option.VHOST),
-                Verb.of("list_queues", Group.MONITORING, "Lists queues and their properties", ListingVerbs::queues)
+                Verb.of("list_queues", Group.MONITORING, "Lists queues and their properties", ListingVerbs::listQueues)
                         .withColumns(QUEUE_COLUMNS)
                         .withOptions(
                                 Option.VHOST,
@@ -184,11 +184,8 @@ public final class ListingVerbs {
     }
 
     private static void printRows(
-            Invocation invocation,
-            List<String> columns,
-            JsonNode views,
-            BiFunction<JsonNode, String, JsonNode> cellValue) {
-        Listing listing = new Listing(invocation, columns);
+            Invocation call, List<String> columns, JsonNode views, BiFunction<JsonNode, String, JsonNode> cellValue) {
+        Listing listing = new Listing(call, columns);
         for (JsonNode view : views) {
             Map<String, JsonNode> row = new HashMap<>();
             columns.forEach(column -> row.put(column, cellValue.apply(view, column)));
@@ -198,47 +195,44 @@ public final class ListingVerbs {
     }
 
     /** Fetches the vhost's objects of one kind. As in rabbitmqctl, an unknown vhost yields an empty list. */
-    private static JsonNode fetchForVhost(Invocation invocation, String kind) {
-        ControlClient.NodeResponse response = invocation.request(
-                "GET",
-                PercentEncoding.path(kind, invocation.vhost()) + (invocation.has("internal") ? "?internal=true" : ""),
-                null);
+    private static JsonNode fetchForVhost(Invocation call, String kind) {
+        ControlClient.Response response = call.request(
+                "GET", PercentEncoding.path(kind, call.vhost()) + (call.has("internal") ? "?internal=true" : ""), null);
         return response.isMissing()
-                ? ValueFormatter.NODE_FACTORY.arrayNode()
+                ? ValueFormatter.NODES.arrayNode()
                 : ControlClient.requireOk(response).body();
     }
 
-    private static void queues(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "messages"), QUEUE_COLUMNS);
+    private static void listQueues(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, List.of("name", "messages"), QUEUE_COLUMNS);
         Predicate<JsonNode> filter = queue -> {
-            boolean includesAllStates = invocation.has("online") == invocation.has("offline");
-            return (includesAllStates || (isUp(queue) == invocation.has("online")))
-                    && (!invocation.has("local")
-                            || queue.path("node").asString("").equals(invocation.node()));
+            boolean includesAllStates = call.has("online") == call.has("offline");
+            return (includesAllStates || (isUp(queue) == call.has("online")))
+                    && (!call.has("local") || queue.path("node").asString("").equals(call.node()));
         };
         // A paused node cannot query its peers, so it lists only its local state.
         Predicate<JsonNode> lacksStats = queues -> columns.stream().anyMatch(ListingVerbs::isStatsColumn)
                 && queues.values().stream().anyMatch(ListingVerbs::isUnresponsive)
-                && !invocation.client().state().equals("paused");
-        int seconds = Await.timeoutSeconds(invocation, MAX_STATS_WAIT_SECONDS);
-        JsonNode matchingQueues = Await.retry(
+                && !call.client().state().equals("paused");
+        int seconds = Await.timeoutSeconds(call, MAX_STATS_WAIT_SECONDS);
+        JsonNode matching = Await.retry(
                 seconds < 0 ? MAX_STATS_WAIT_SECONDS : Math.min(seconds, MAX_STATS_WAIT_SECONDS),
-                () -> queues(invocation, filter),
+                () -> fetchQueues(call, filter),
                 lacksStats.negate());
-        invocation.printInfo("Timeout: " + invocation.options().getOrDefault("timeout", "60") + ".0 seconds ...");
-        invocation.printInfo("Listing queues for vhost " + invocation.vhost() + " ...");
-        printRows(invocation, columns, matchingQueues, ListingVerbs::queueValue);
-        if (lacksStats.test(matchingQueues)) {
+        call.printInfo("Timeout: " + call.options().getOrDefault("timeout", "60") + ".0 seconds ...");
+        call.printInfo("Listing queues for vhost " + call.vhost() + " ...");
+        printRows(call, columns, matching, ListingVerbs::queueValue);
+        if (lacksStats.test(matching)) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
                     "Some queues did not respond, so their columns are empty. See list_unresponsive_queues");
         }
     }
 
-    private static JsonNode queues(Invocation invocation, Predicate<JsonNode> filter) {
-        var matchingQueues = ValueFormatter.NODE_FACTORY.arrayNode();
-        fetchForVhost(invocation, "queues").values().stream().filter(filter).forEach(matchingQueues::add);
-        return matchingQueues;
+    private static JsonNode fetchQueues(Invocation call, Predicate<JsonNode> filter) {
+        var matching = ValueFormatter.NODES.arrayNode();
+        fetchForVhost(call, "queues").values().stream().filter(filter).forEach(matching::add);
+        return matching;
     }
 
     private static boolean isStatsColumn(String column) {
@@ -255,11 +249,11 @@ public final class ListingVerbs {
         return !state.equals("down") && !state.equals("stopped");
     }
 
-    private static void listUnresponsiveQueues(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, List.of("name"), QUEUE_COLUMNS);
-        JsonNode matchingQueues = queues(invocation, ListingVerbs::isUnresponsive);
-        invocation.printInfo("Listing unresponsive queues for vhost " + invocation.vhost() + " ...");
-        printRows(invocation, columns, matchingQueues, ListingVerbs::queueValue);
+    private static void listUnresponsiveQueues(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, List.of("name"), QUEUE_COLUMNS);
+        JsonNode matching = fetchQueues(call, ListingVerbs::isUnresponsive);
+        call.printInfo("Listing unresponsive queues for vhost " + call.vhost() + " ...");
+        printRows(call, columns, matching, ListingVerbs::queueValue);
     }
 
     private static JsonNode queueValue(JsonNode queue, String column) {
@@ -277,7 +271,7 @@ public final class ListingVerbs {
                         : ValueFormatter.toNode("");
             case "policy", "operator_policy" -> queue.path(column);
             case "disk_reads", "disk_writes" -> ValueFormatter.toNode(0);
-            case "fault" -> ValueFormatter.toNode(describeReplicaProblems(queue));
+            case "fault" -> ValueFormatter.toNode(replicaProblems(queue));
             case "state" ->
                 ValueFormatter.toNode(
                         queue.path("state").asString("").equals("idle")
@@ -288,7 +282,7 @@ public final class ListingVerbs {
     }
 
     /** Describes the problems of the queue's replicas, for a column that RabbitMQ does not have. */
-    private static String describeReplicaProblems(JsonNode queue) {
+    private static String replicaProblems(JsonNode queue) {
         return queue.path("replication").path("replicas").values().stream()
                 .filter(replica -> replica.has("reason") && !replica.has("sync"))
                 .map(replica -> replica.path("reason").asString(""))
@@ -304,18 +298,18 @@ public final class ListingVerbs {
                 .toList());
     }
 
-    private static void listExchanges(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "type"), EXCHANGE_COLUMNS);
-        JsonNode exchanges = fetchForVhost(invocation, "exchanges");
-        invocation.printInfo("Listing exchanges for vhost " + invocation.vhost() + " ...");
-        printRows(invocation, columns, exchanges, JsonNode::path);
+    private static void listExchanges(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, List.of("name", "type"), EXCHANGE_COLUMNS);
+        JsonNode exchanges = fetchForVhost(call, "exchanges");
+        call.printInfo("Listing exchanges for vhost " + call.vhost() + " ...");
+        printRows(call, columns, exchanges, JsonNode::path);
     }
 
-    private static void listBindings(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
-        JsonNode bindings = fetchForVhost(invocation, "bindings");
-        invocation.printInfo("Listing bindings for vhost " + invocation.vhost() + "...");
-        printRows(invocation, columns, bindings, (binding, column) -> switch (column) {
+    private static void listBindings(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, BINDING_COLUMNS, Set.copyOf(BINDING_COLUMNS));
+        JsonNode bindings = fetchForVhost(call, "bindings");
+        call.printInfo("Listing bindings for vhost " + call.vhost() + "...");
+        printRows(call, columns, bindings, (binding, column) -> switch (column) {
             case "source_name" -> binding.path("source");
             case "source_kind" -> ValueFormatter.toNode("exchange");
             case "destination_name" -> binding.path("destination");
@@ -324,46 +318,44 @@ public final class ListingVerbs {
         });
     }
 
-    private static void connections(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(
-                invocation, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
-        JsonNode all = invocation.client().get("/connections");
-        invocation.printInfo("Listing connections ...");
-        connections(invocation, columns, all);
+    private static void listConnections(Invocation call) {
+        List<String> columns =
+                Listing.requestedColumns(call, List.of("user", "peer_host", "peer_port", "state"), CONNECTION_COLUMNS);
+        JsonNode all = call.client().get("/connections");
+        call.printInfo("Listing connections ...");
+        printConnections(call, columns, all);
     }
 
-    private static void listStompConnections(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, List.of("name", "protocol"), CONNECTION_COLUMNS);
-        var stompConnections = ValueFormatter.NODE_FACTORY.arrayNode();
-        invocation.client().get("/connections").values().stream()
-                .filter(element -> protocol(element).contains("STOMP"))
+    private static void listStompConnections(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, List.of("name", "protocol"), CONNECTION_COLUMNS);
+        var stompConnections = ValueFormatter.NODES.arrayNode();
+        call.client().get("/connections").values().stream()
+                .filter(connection -> protocol(connection).contains("STOMP"))
                 .forEach(stompConnections::add);
-        invocation.printInfo("Listing STOMP connections ...");
-        connections(invocation, columns, stompConnections);
+        call.printInfo("Listing STOMP connections ...");
+        printConnections(call, columns, stompConnections);
     }
 
     /** Formats the protocol as an Erlang term: {@code {0,9,1}} for AMQP, or e.g. {@code {'STOMP',{1,2}}}. */
     private static String protocol(JsonNode connection) {
-        String protocolName = connection.path("protocol").asString("");
-        return protocolName.contains("STOMP")
-                ? protocolName.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}")
-                : "{0,9,1}";
+        String name = connection.path("protocol").asString("");
+        return name.contains("STOMP") ? name.replaceFirst("(.*) ([0-9])\\.([0-9])", "{'$1',{$2,$3}}") : "{0,9,1}";
     }
 
-    private static void connections(Invocation invocation, List<String> columns, JsonNode connections) {
-        printRows(invocation, columns, connections, (connection, column) -> switch (column) {
+    private static void printConnections(Invocation call, List<String> columns, JsonNode connections) {
+        printRows(call, columns, connections, (connection, column) -> switch (column) {
             case "pid" -> ValueFormatter.toNode(Pids.ofConnection(connection));
             case "protocol" -> ValueFormatter.toNode(protocol(connection));
             default -> connection.path(column);
         });
     }
 
-    private static void listChannels(Invocation invocation) {
+    private static void listChannels(Invocation call) {
         List<String> columns = Listing.requestedColumns(
-                invocation, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
-        JsonNode channels = invocation.client().get("/channels");
-        invocation.printInfo("Listing channels ...");
-        printRows(invocation, columns, channels, (channel, column) -> {
+                call, List.of("pid", "user", "consumer_count", "messages_unacknowledged"), CHANNEL_COLUMNS);
+        JsonNode channels = call.client().get("/channels");
+        call.printInfo("Listing channels ...");
+        printRows(call, columns, channels, (channel, column) -> {
             String node = channel.path("node").asString("");
             return switch (column) {
                 case "pid" ->
@@ -378,9 +370,9 @@ public final class ListingVerbs {
         });
     }
 
-    private static void listConsumers(Invocation invocation) {
+    private static void listConsumers(Invocation call) {
         List<String> columns = Listing.requestedColumns(
-                invocation,
+                call,
                 List.of(
                         "queue_name",
                         "channel_pid",
@@ -390,9 +382,9 @@ public final class ListingVerbs {
                         "active",
                         "arguments"),
                 CONSUMER_COLUMNS);
-        JsonNode consumers = fetchForVhost(invocation, "consumers");
-        invocation.printInfo("Listing consumers in vhost " + invocation.vhost() + " ...");
-        printRows(invocation, columns, consumers, (consumer, column) -> switch (column) {
+        JsonNode consumers = fetchForVhost(call, "consumers");
+        call.printInfo("Listing consumers in vhost " + call.vhost() + " ...");
+        printRows(call, columns, consumers, (consumer, column) -> switch (column) {
             case "queue_name" -> consumer.path("queue").path("name");
             case "channel_pid" ->
                 ValueFormatter.toNode(Pids.ofChannel(

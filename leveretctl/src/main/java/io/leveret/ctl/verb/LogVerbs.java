@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 public final class LogVerbs {
     public static final List<String> LEVELS = List.of("debug", "info", "warning", "error", "critical", "none");
 
-    private static final Map<String, String> NODE_LEVEL_NAMES =
+    private static final Map<String, String> NODE_LEVELS =
             Map.of("warning", "warn", "critical", "error", "none", "off");
     private static final int DEFAULT_LINES = 50;
     private static final Option DURATION = Option.withValue(
@@ -60,58 +60,53 @@ public final class LogVerbs {
                                         "Prints only the events whose type matches this regular expression")));
     }
 
-    private static void printLocation(Invocation invocation) {
-        String location = invocation.client().get("/node/runtime").path("log").asString("");
-        invocation.printInfo("Log file location(s) on node " + invocation.node() + " ...");
-        invocation.printResult(
+    private static void printLocation(Invocation call) {
+        String location = call.client().get("/node/runtime").path("log").asString("");
+        call.printInfo("Log file location(s) on node " + call.node() + " ...");
+        call.printResult(
                 location,
                 ValueFormatter.newObject()
                         .put("result", "ok")
                         .put("value", location)
-                        .put("node_name", invocation.node())
+                        .put("node_name", call.node())
                         .set("paths", ValueFormatter.toNode(List.of(location))));
     }
 
-    private static void tail(Invocation invocation) {
-        int count = invocation.positiveIntOption("number", DEFAULT_LINES);
-        JsonNode slice = invocation.client().get("/node/log?last=" + count);
-        invocation.printInfo("Last " + count + " log lines on node " + invocation.node() + " ...");
-        if (invocation.isJson()) {
-            invocation.print(slice.path("items"));
+    private static void tail(Invocation call) {
+        int count = call.positiveIntOption("number", DEFAULT_LINES);
+        JsonNode slice = call.client().get("/node/log?last=" + count);
+        call.printInfo("Last " + count + " log lines on node " + call.node() + " ...");
+        if (call.isJson()) {
+            call.print(slice.path("items"));
             return;
         }
         if (slice.path("missed").asLong(0) > 0) {
-            invocation.printInfo("(the node has no earlier lines in memory; 'log_location' shows the log file)");
+            call.printInfo("(the node has no earlier lines in memory; 'log_location' shows the log file)");
         }
-        slice.path("items").forEach(line -> invocation.print(line.asString("")));
+        slice.path("items").forEach(line -> call.print(line.asString("")));
     }
 
-    private static void stream(Invocation invocation) {
-        follow(
-                invocation,
-                "/node/log",
-                () -> invocation.printInfo("Streaming logs from node " + invocation.node() + " ..."),
-                slice -> {
-                    long missed = slice.path("missed").asLong(0);
-                    if (missed > 0) {
-                        String notice =
-                                "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
-                        invocation.printResult(notice, ValueFormatter.toNode(notice));
-                    }
-                    slice.path("items").forEach(line -> invocation.printResult(line.asString(""), line));
-                });
+    private static void stream(Invocation call) {
+        follow(call, "/node/log", () -> call.printInfo("Streaming logs from node " + call.node() + " ..."), slice -> {
+            long missed = slice.path("missed").asLong(0);
+            if (missed > 0) {
+                String notice = "(" + missed + " lines skipped: the log is written faster than it can be streamed)";
+                call.printResult(notice, ValueFormatter.toNode(notice));
+            }
+            slice.path("items").forEach(line -> call.printResult(line.asString(""), line));
+        });
     }
 
-    private static void streamEvents(Invocation invocation) {
-        NamePattern pattern = new NamePattern("--pattern", invocation.options().getOrDefault("pattern", ""));
-        follow(invocation, "/node/events", () -> {}, slice -> {
+    private static void streamEvents(Invocation call) {
+        NamePattern pattern = new NamePattern("--pattern", call.options().getOrDefault("pattern", ""));
+        follow(call, "/node/events", () -> {}, slice -> {
             if (slice.path("missed").asLong(0) > 0) {
-                invocation.print(
+                call.print(
                         ValueFormatter.newObject().put("event", "events_missed").set("count", slice.path("missed")));
             }
             slice.path("items").values().stream()
                     .filter(event -> pattern.test(event.path("event").asString("")))
-                    .forEach(event -> invocation.print(event));
+                    .forEach(event -> call.print(event));
         });
     }
 
@@ -120,40 +115,38 @@ public final class LogVerbs {
      *
      * @param onStarted runs once the start position is known, so that no later entry is missed
      */
-    private static void follow(
-            Invocation invocation, String path, Runnable onStarted, Consumer<JsonNode> sliceHandler) {
-        int seconds = "infinity".equals(invocation.option("duration"))
+    private static void follow(Invocation call, String path, Runnable onStarted, Consumer<JsonNode> onSlice) {
+        int seconds = "infinity".equals(call.option("duration"))
                 ? Integer.MAX_VALUE
-                : invocation.positiveIntOption("duration", Integer.MAX_VALUE);
-        AtomicLong next =
-                new AtomicLong(invocation.client().get(path).path("next").asLong(0));
+                : call.positiveIntOption("duration", Integer.MAX_VALUE);
+        AtomicLong next = new AtomicLong(call.client().get(path).path("next").asLong(0));
         onStarted.run();
         Await.until(seconds, () -> {
-            JsonNode slice = invocation.client().get(path + "?from=" + next);
+            JsonNode slice = call.client().get(path + "?from=" + next);
             next.set(slice.path("next").asLong(0));
-            sliceHandler.accept(slice);
-            return invocation.out().checkError();
+            onSlice.accept(slice);
+            return call.out().checkError();
         });
     }
 
-    private static void rotate(Invocation invocation) {
-        JsonNode response = invocation.call("POST", "/node/log/rotate", null);
-        invocation.printInfo("Rotating logs for node " + invocation.node() + " ...");
+    private static void rotate(Invocation call) {
+        JsonNode response = call.call("POST", "/node/log/rotate", null);
+        call.printInfo("Rotating logs for node " + call.node() + " ...");
         if (!response.path("rotated").asBoolean(false)) {
-            invocation.printResult(
+            call.printResult(
                     "This has no effect, because the node logs to standard output. Set LEVERET_LOG_FILE to log to a file",
                     response);
         }
     }
 
-    private static void setLevel(Invocation invocation) {
-        String level = invocation.argument(0);
-        if (!LEVELS.contains(level) && !NODE_LEVEL_NAMES.containsValue(level)) {
+    private static void setLevel(Invocation call) {
+        String level = call.arg(0);
+        if (!LEVELS.contains(level) && !NODE_LEVELS.containsValue(level)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "level " + level + " is not supported. Try one of " + String.join(", ", LEVELS));
         }
-        invocation.call("PUT", "/node/log/level", Map.of("level", NODE_LEVEL_NAMES.getOrDefault(level, level)));
-        invocation.printInfo("Setting log level to \"" + level + "\" ...");
+        call.call("PUT", "/node/log/level", Map.of("level", NODE_LEVELS.getOrDefault(level, level)));
+        call.printInfo("Setting log level to \"" + level + "\" ...");
     }
 }

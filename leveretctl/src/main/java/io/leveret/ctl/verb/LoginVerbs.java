@@ -40,36 +40,34 @@ final class LoginVerbs {
                         "enable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by user and remote address (default)",
-                        invocation -> setSourceTracking(invocation, "PUT", "Enabling")),
+                        call -> setSourceTracking(call, "PUT", "Enabling")),
                 Verb.of(
                         "disable_auth_attempt_source_tracking",
                         Group.MONITORING,
                         "Counts authentication attempts by protocol only",
-                        invocation -> setSourceTracking(invocation, "DELETE", "Disabling")));
+                        call -> setSourceTracking(call, "DELETE", "Disabling")));
     }
 
-    private static void setSourceTracking(Invocation invocation, String method, String progressVerb) {
-        invocation.call(method, "/node/login-sources", null);
-        invocation.printInfo(progressVerb + " authentication attempt source tracking ...");
+    private static void setSourceTracking(Invocation call, String method, String progressVerb) {
+        call.call(method, "/node/login-sources", null);
+        call.printInfo(progressVerb + " authentication attempt source tracking ...");
     }
 
-    private static void list(Invocation invocation) {
-        boolean isBySource = invocation.has("by-source");
-        String path = PercentEncoding.path("auth", "attempts", invocation.node());
-        JsonNode rows = invocation.client().get(isBySource ? path + "/source" : path);
+    private static void list(Invocation call) {
+        boolean isBySource = call.has("by-source");
+        String path = PercentEncoding.path("auth", "attempts", call.node());
+        JsonNode rows = call.client().get(isBySource ? path + "/source" : path);
         // Scripts expect this line break.
-        invocation.printInfo("Listing authentication\n attempts for node \"" + invocation.node() + "\" ...");
+        call.printInfo("Listing authentication\n attempts for node \"" + call.node() + "\" ...");
         if (rows.isEmpty()) {
-            invocation.printOutcome("Node " + invocation.node() + " reported no authentication attempt stats");
+            call.printOutcome("Node " + call.node() + " reported no authentication attempt stats");
             return;
         }
-        new Listing(invocation, isBySource ? COLUMNS_BY_SOURCE : COLUMNS)
-                .addAll(rows)
-                .printList();
+        new Listing(call, isBySource ? COLUMNS_BY_SOURCE : COLUMNS).addAll(rows).printList();
     }
 
-    private static void resetAttempts(Invocation invocation) {
-        invocation.call("DELETE", PercentEncoding.path("auth", "attempts", invocation.node()), null);
-        invocation.printInfo("Reset auth attempt metrics on node " + invocation.node() + " ...");
+    private static void resetAttempts(Invocation call) {
+        call.call("DELETE", PercentEncoding.path("auth", "attempts", call.node()), null);
+        call.printInfo("Reset auth attempt metrics on node " + call.node() + " ...");
     }
 }

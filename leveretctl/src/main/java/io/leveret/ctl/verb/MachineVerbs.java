@@ -55,36 +55,33 @@ final class MachineVerbs {
                         MachineVerbs::printSecretHash));
     }
 
-    private static void printArguments(Invocation invocation) {
-        JsonNode arguments = invocation.client().get("/node/runtime").path("arguments");
-        invocation.printInfo("Command line arguments of node " + invocation.node() + " ...");
-        invocation.printResult(
-                arguments.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining("\n")),
-                arguments);
+    private static void printArguments(Invocation call) {
+        JsonNode args = call.client().get("/node/runtime").path("arguments");
+        call.printInfo("Command line arguments of node " + call.node() + " ...");
+        call.printResult(
+                args.values().stream().map(ValueFormatter::toPlainText).collect(Collectors.joining("\n")), args);
     }
 
-    private static void printEnvironment(Invocation invocation) {
-        JsonNode variables = invocation.client().get("/node/runtime").path("variables");
-        invocation.printInfo(
-                "Listing RabbitMQ-specific environment variables defined on node " + invocation.node() + "...");
-        invocation.printResult(formatLines(variables, "="), variables);
+    private static void printEnvironment(Invocation call) {
+        JsonNode env = call.client().get("/node/runtime").path("variables");
+        call.printInfo("Listing RabbitMQ-specific environment variables defined on node " + call.node() + "...");
+        call.printResult(formatLines(env, "="), env);
     }
 
-    private static void printInterfaces(Invocation invocation) {
-        JsonNode interfaces = invocation.client().get("/node/interfaces");
-        invocation.printInfo("Asking node " + invocation.node() + " to report its network interfaces ...");
-        invocation.printResult(
+    private static void printInterfaces(Invocation call) {
+        JsonNode interfaces = call.client().get("/node/interfaces");
+        call.printInfo("Asking node " + call.node() + " to report its network interfaces ...");
+        call.printResult(
                 interfaces.properties().stream()
                         .map(entry -> "Interface " + entry.getKey() + "\n\n" + formatLines(entry.getValue(), ": "))
                         .collect(Collectors.joining("\n\n")),
                 interfaces);
     }
 
-    private static void printResolver(Invocation invocation) {
-        JsonNode resolver = invocation.client().get("/node/resolver");
-        invocation.printInfo(
-                "Asking node " + invocation.node() + " for its effective hostname resolver configuration...");
-        invocation.printResult(formatLines(resolver, ": "), resolver);
+    private static void printResolver(Invocation call) {
+        JsonNode resolver = call.client().get("/node/resolver");
+        call.printInfo("Asking node " + call.node() + " for its effective hostname resolver configuration...");
+        call.printResult(formatLines(resolver, ": "), resolver);
     }
 
     /** Formats an object with one line per field, or one line per element if the field is an array. */
@@ -92,26 +89,24 @@ final class MachineVerbs {
         List<String> lines = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
             Iterable<JsonNode> values = member.getValue().isArray() ? member.getValue() : List.of(member.getValue());
-            values.forEach(element -> lines.add(member.getKey() + separator + ValueFormatter.toPlainText(element)));
+            values.forEach(value -> lines.add(member.getKey() + separator + ValueFormatter.toPlainText(value)));
         }
         return String.join("\n", lines);
     }
 
-    private static void printSecretSource(Invocation invocation) {
-        String source = new ClusterSecret(invocation.environment(), invocation.options()).describeSource();
-        invocation.printResult(
+    private static void printSecretSource(Invocation call) {
+        String source = new ClusterSecret(call.env(), call.options()).describeSource();
+        call.printResult(
                 "The cluster secret comes from " + source,
                 ValueFormatter.newObject().put("source", source));
     }
 
     /** Prints the hash without contacting a node, which would reject the request if the secrets differ. */
-    private static void printSecretHash(Invocation invocation) {
+    private static void printSecretHash(Invocation call) {
         // HMAC uses the plain hash of a long secret as its key, so hash a prefixed secret instead.
-        String prefixedSecret =
-                "fingerprint of " + new ClusterSecret(invocation.environment(), invocation.options()).read();
-        String hash = ControlSignature.digest(prefixedSecret.getBytes(StandardCharsets.UTF_8));
-        invocation.printInfo("Hash of the cluster secret that this CLI uses ...");
-        invocation.printResult(
-                hash, ValueFormatter.newObject().put("result", "ok").put("value", hash));
+        String prefixed = "fingerprint of " + new ClusterSecret(call.env(), call.options()).read();
+        String hash = ControlSignature.digest(prefixed.getBytes(StandardCharsets.UTF_8));
+        call.printInfo("Hash of the cluster secret that this CLI uses ...");
+        call.printResult(hash, ValueFormatter.newObject().put("result", "ok").put("value", hash));
     }
 }

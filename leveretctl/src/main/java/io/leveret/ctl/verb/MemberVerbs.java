@@ -17,8 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that add a node to a cluster or remove it. See docs/operating/clustering.md. */
 final class MemberVerbs {
-    private static final String RAM_UNSUPPORTED_MESSAGE =
-            "The type ram has no effect, because every node keeps its data on disk";
+    private static final String RAM_IGNORED = "The type ram has no effect, because every node keeps its data on disk";
     private static final String ALREADY_MEMBER = "The node is already a member of this cluster";
     private static final String NOT_STOPPED =
             "Error: this command requires the 'rabbit' app to be stopped on the target node. "
@@ -65,13 +64,13 @@ final class MemberVerbs {
                                 "reset",
                                 Group.CLUSTER,
                                 "Leaves the cluster and empties the node. Messages that only it has are set aside, or deleted with --force",
-                                invocation -> reset(invocation, "reset", "Resetting"))
+                                call -> reset(call, "reset", "Resetting"))
                         .withOptions(DISCARD),
                 Verb.of(
                         "force_reset",
                         Group.CLUSTER,
                         "Deletes the node's data without notifying its cluster",
-                        invocation -> reset(invocation, "force_reset", "Forcefully resetting")),
+                        call -> reset(call, "force_reset", "Forcefully resetting")),
                 Verb.of(
                                 "change_cluster_node_type",
                                 Group.CLUSTER,
@@ -81,157 +80,146 @@ final class MemberVerbs {
     }
 
     /** Fails with RabbitMQ's error message if the broker is running. */
-    static void requireStopped(Invocation invocation) {
-        if (!isStopped(invocation)) {
+    static void requireStopped(Invocation call) {
+        if (!isStopped(call)) {
             throw new UsageException(NOT_STOPPED);
         }
     }
 
-    private static boolean isStopped(Invocation invocation) {
-        return HealthVerbs.fetchState(invocation).equals("stopped");
+    private static boolean isStopped(Invocation call) {
+        return HealthVerbs.fetchState(call).equals("stopped");
     }
 
     /** Joins a cluster. As in RabbitMQ 3.13, a running broker is restarted, but only if it has no queues. */
-    private static void join(Invocation invocation) {
-        boolean isStopped = isStopped(invocation);
-        NodeAddress seed = invocation.addressOf(invocation.argument(0));
-        invocation.printInfo("Clustering node " + invocation.node() + " with " + seed.node());
-        if (seed.node().equals(invocation.node())) {
-            throw CtlException.error(
-                    CtlException.SOFTWARE, "Error: cannot cluster node with itself: " + invocation.node());
+    private static void join(Invocation call) {
+        boolean isStopped = isStopped(call);
+        NodeAddress seed = call.addressOf(call.arg(0));
+        call.printInfo("Clustering node " + call.node() + " with " + seed.node());
+        if (seed.node().equals(call.node())) {
+            throw CtlException.error(CtlException.SOFTWARE, "Error: cannot cluster node with itself: " + call.node());
         }
-        if (invocation.has("ram")) {
-            invocation.print(RAM_UNSUPPORTED_MESSAGE);
+        if (call.has("ram")) {
+            call.print(RAM_IGNORED);
         }
         if (isStopped) {
-            joinWhileStopped(invocation, seed);
-        } else if (invocation.client().isRunning()
-                && isRunningMember(invocation.client().get("/nodes"), seed.node())) {
-            invocation.print(ALREADY_MEMBER);
-        } else if (!invocation.client().isRunning() || hasQueues(invocation)) {
+            joinWhileStopped(call, seed);
+        } else if (call.client().isRunning() && isRunningMember(call.client().get("/nodes"), seed.node())) {
+            call.print(ALREADY_MEMBER);
+        } else if (!call.client().isRunning() || hasQueues(call)) {
             // Stopping would drop transient messages, and a join in the wrong direction would reset a node in use.
             throw new UsageException(NOT_STOPPED + "\nThe node may have queues, and a join deletes its definitions.");
         } else {
             // Check the name first, so that a typo does not disconnect the clients.
-            invocation.client().forNode(seed).get("/node");
-            invocation.call("POST", "/node/process/stop_app", null);
+            call.client().forNode(seed).get("/node");
+            call.call("POST", "/node/process/stop_app", null);
             try {
-                joinWhileStopped(invocation, seed);
+                joinWhileStopped(call, seed);
             } finally {
-                invocation.call("POST", "/node/process/start_app", null);
+                call.call("POST", "/node/process/start_app", null);
             }
         }
     }
 
-    private static boolean hasQueues(Invocation invocation) {
-        return !invocation.client().get("/queues?disable_stats=true").isEmpty();
+    private static boolean hasQueues(Invocation call) {
+        return !call.client().get("/queues?disable_stats=true").isEmpty();
     }
 
-    private static void joinWhileStopped(Invocation invocation, NodeAddress seed) {
-        if (changeMembership(invocation, "join_cluster", Map.of("control", seed.host() + ":" + seed.port()))
+    private static void joinWhileStopped(Invocation call, NodeAddress seed) {
+        if (changeMembership(call, "join_cluster", Map.of("control", seed.host() + ":" + seed.port()))
                 .has("already_member")) {
-            invocation.print(ALREADY_MEMBER);
+            call.print(ALREADY_MEMBER);
         }
     }
 
     private static boolean isRunningMember(JsonNode nodes, String name) {
         return nodes.values().stream()
-                .anyMatch(element -> element.path("name").asString("").equals(name)
-                        && element.path("running").asBoolean(false));
+                .anyMatch(node -> node.path("name").asString("").equals(name)
+                        && node.path("running").asBoolean(false));
     }
 
-    private static void update(Invocation invocation) {
-        requireStopped(invocation);
-        NodeAddress seed = invocation.addressOf(invocation.argument(0));
-        invocation.printInfo("Will seed " + invocation.node() + " from " + seed.node() + " on next start");
-        changeMembership(invocation, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
+    private static void update(Invocation call) {
+        requireStopped(call);
+        NodeAddress seed = call.addressOf(call.arg(0));
+        call.printInfo("Will seed " + call.node() + " from " + seed.node() + " on next start");
+        changeMembership(call, "update_cluster_nodes", Map.of("control", seed.host() + ":" + seed.port()));
     }
 
-    private static void rename(Invocation invocation) {
-        List<String> names = invocation.arguments().stream()
-                .map(each -> invocation.addressOf(each).node())
-                .toList();
+    private static void rename(Invocation call) {
+        List<String> names =
+                call.args().stream().map(arg -> call.addressOf(arg).node()).toList();
         if (names.size() % 2 != 0) {
             throw UsageException.badArgument("Argument list should contain even number of nodes");
         }
-        requireStopped(invocation);
+        requireStopped(call);
         for (int i = 0; i < names.size(); i += 2) {
             String from = names.get(i);
             String to = names.get(i + 1);
-            if (from.equals(invocation.node())) {
-                changeMembership(invocation, "rename", Map.of("name", to));
-                invocation.print(
-                        "Stop the process of " + from + ", and start it as " + to + " with the same data directory");
+            if (from.equals(call.node())) {
+                changeMembership(call, "rename", Map.of("name", to));
+                call.print("Stop the process of " + from + ", and start it as " + to + " with the same data directory");
             } else {
-                invocation.print("Renaming " + from + " has no effect here, because each node renames itself."
+                call.print("Renaming " + from + " has no effect here, because each node renames itself."
                         + " Run the command on that node, on one node at a time");
             }
         }
     }
 
-    private static void reset(Invocation invocation, String action, String progressVerb) {
-        requireStopped(invocation);
-        invocation.printInfo(progressVerb + " node " + invocation.node() + " ...");
-        changeMembership(invocation, action, Map.of());
+    private static void reset(Invocation call, String action, String progressVerb) {
+        requireStopped(call);
+        call.printInfo(progressVerb + " node " + call.node() + " ...");
+        changeMembership(call, action, Map.of());
     }
 
-    private static JsonNode changeMembership(Invocation invocation, String action, Map<String, String> body) {
+    private static JsonNode changeMembership(Invocation call, String action, Map<String, String> body) {
         // The node has its own timeout, and then reports what blocked the operation.
-        ControlClient client = invocation.has("timeout")
-                ? invocation.client()
-                : invocation.client().withoutTimeout();
+        ControlClient client =
+                call.has("timeout") ? call.client() : call.client().withoutTimeout();
         JsonNode response = ControlClient.requireOk(client.request(
-                        "POST", "/node/process/" + action + (invocation.has("force") ? "?discard=true" : ""), body))
+                        "POST", "/node/process/" + action + (call.has("force") ? "?discard=true" : ""), body))
                 .body();
         response.path("deleted_queues")
-                .forEach(queue ->
-                        invocation.print("Deleted " + HealthVerbs.describeQueue(queue) + ", which had no mirror"));
-        response.path("set_aside").forEach(element -> invocation.print("Set aside " + SetAsideVerbs.describe(element)));
+                .forEach(queue -> call.print("Deleted " + HealthVerbs.describeQueue(queue) + ", which had no mirror"));
+        response.path("set_aside").forEach(entry -> call.print("Set aside " + SetAsideVerbs.describe(entry)));
         if (!response.path("set_aside").isEmpty()) {
-            invocation.printInfo(
-                    SetAsideVerbs.advice(invocation.node()) + ". A stopped node needs start_app before a restore");
+            call.printInfo(SetAsideVerbs.advice(call.node()) + ". A stopped node needs start_app before a restore");
         }
         return response;
     }
 
     /** Implements {@code forget_cluster_node}, which removes another node from the cluster. */
-    private static void forgetClusterNode(Invocation invocation) {
-        boolean isOffline = invocation.has("offline");
-        if (isOffline && !isStopped(invocation)) {
+    private static void forgetClusterNode(Invocation call) {
+        boolean isOffline = call.has("offline");
+        if (isOffline && !isStopped(call)) {
             throw new UsageException("Error: this command requires the target node to be stopped.");
         }
-        JsonNode nodes = isOffline
-                ? ValueFormatter.NODE_FACTORY.arrayNode()
-                : invocation.client().get("/nodes");
-        String name = invocation.addressOf(invocation.argument(0)).node();
+        JsonNode nodes =
+                isOffline ? ValueFormatter.NODES.arrayNode() : call.client().get("/nodes");
+        String name = call.addressOf(call.arg(0)).node();
         String path = isOffline
                 ? PercentEncoding.path("node", "process", "members", name)
                 : PercentEncoding.path("nodes", name);
-        if (invocation.has("dry-run")) {
-            invocation.printInfo("Listing what would be lost with node " + name + " ...");
-            printLosses(invocation, invocation.request("GET", path + "/only-copies", null));
+        if (call.has("dry-run")) {
+            call.printInfo("Listing what would be lost with node " + name + " ...");
+            printLosses(call, call.request("GET", path + "/only-copies", null));
             return;
         }
-        invocation.printInfo("Removing node " + name + " from the cluster");
+        call.printInfo("Removing node " + name + " from the cluster");
         if (isRunningMember(nodes, name)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "RabbitMQ on node " + name + " must be stopped with '" + invocation.program() + " -n " + name
+                    "RabbitMQ on node " + name + " must be stopped with '" + call.program() + " -n " + name
                             + " stop_app' before it can be removed");
         }
-        printLosses(
-                invocation,
-                invocation.request(
-                        "DELETE", path + "?lose=" + (invocation.has("force") ? "anything" : "nothing"), null));
+        printLosses(call, call.request("DELETE", path + "?lose=" + (call.has("force") ? "anything" : "nothing"), null));
     }
 
-    private static void printLosses(Invocation invocation, ControlClient.NodeResponse response) {
+    private static void printLosses(Invocation call, ControlClient.Response response) {
         if (response.status() == HttpURLConnection.HTTP_NOT_FOUND) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE, "{:not_a_cluster_node, 'The node selected is not in the cluster.'}");
         }
         for (JsonNode queue : ControlClient.requireOk(response).body().path("only_copies")) {
-            invocation.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
+            call.print("Queue '" + queue.path("name").asString("") + "' in vhost '"
                     + queue.path("vhost").asString("") + "' "
                     + switch (queue.path("kind").asString("")) {
                         case "not_in_sync" -> "loses the messages that its other replicas lack";
@@ -242,12 +230,12 @@ final class MemberVerbs {
         }
     }
 
-    private static void changeType(Invocation invocation) {
-        String type = invocation.argument(0);
+    private static void changeType(Invocation call) {
+        String type = call.arg(0);
         if (!List.of("disc", "disk", "ram").contains(type)) {
             throw UsageException.badArgument("The node type must be either disc or ram.");
         }
-        requireStopped(invocation);
-        invocation.print(type.equals("ram") ? RAM_UNSUPPORTED_MESSAGE : "Node type is already disc");
+        requireStopped(call);
+        call.print(type.equals("ram") ? RAM_IGNORED : "Node type is already disc");
     }
 }

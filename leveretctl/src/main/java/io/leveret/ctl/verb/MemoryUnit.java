@@ -10,8 +10,8 @@ import tools.jackson.databind.JsonNode;
 record MemoryUnit(String name, double bytes) {
     static final Option OPTION = Option.withValue("--unit", "<unit>", "bytes, kb, mb, gb (default) or tb");
 
-    static MemoryUnit of(Invocation invocation) {
-        String name = invocation.options().getOrDefault("unit", "gb").toLowerCase(Locale.ROOT);
+    static MemoryUnit of(Invocation call) {
+        String name = call.options().getOrDefault("unit", "gb").toLowerCase(Locale.ROOT);
         return new MemoryUnit(
                 name,
                 switch (name) {

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -63,46 +63,46 @@ final class MigrateVerb {
                         Option.flag("--force", "finish: abandons the migration, even if messages remain")));
     }
 
-    private static void run(Invocation invocation) {
-        switch (invocation.argument(0)) {
-            case "check" -> check(invocation);
-            case "start" -> start(invocation);
-            case "status" -> status(invocation);
-            case "drain" -> drain(invocation);
-            case "back" -> reverse(invocation);
-            case "finish" -> finish(invocation);
+    private static void run(Invocation call) {
+        switch (call.arg(0)) {
+            case "check" -> check(call);
+            case "start" -> start(call);
+            case "status" -> status(call);
+            case "drain" -> drain(call);
+            case "back" -> reverse(call);
+            case "finish" -> finish(call);
             default ->
-                throw new UsageException("Error (argument validation): migrate has no step '" + invocation.argument(0)
+                throw new UsageException("Error (argument validation): migrate has no step '" + call.arg(0)
                         + "'. The steps are check, start, status, drain, back and finish");
         }
     }
 
     /** Throws if the response is an error. A 404 (no migration) is reported with the node's own message. */
-    private static NodeResponse requireSuccess(NodeResponse response) {
+    private static Response requireSuccess(Response response) {
         if (response.isMissing()) {
             throw CtlException.error(CtlException.DATA_ERROR, response.reason());
         }
         return ControlClient.requireOk(response);
     }
 
-    private static void check(Invocation invocation) {
+    private static void check(Invocation call) {
         Map<String, Object> body = new LinkedHashMap<>();
-        String file = invocation.option(FILE);
+        String file = call.option(FILE);
         if (file != null) {
             body.put("definitions", readDefinitions(file));
         } else {
-            body.put(FROM, sourceUri(invocation));
+            body.put(FROM, sourceUri(call));
         }
-        NodeResponse response = invocation.request("POST", PATH + "/check", body);
-        MigrationReport report = printReport(invocation, requireSuccess(response));
-        long impossibleCount = count(report, MigrationFinding.IMPOSSIBLE);
-        if (impossibleCount > 0) {
+        Response response = call.request("POST", PATH + "/check", body);
+        MigrationReport report = printReport(call, requireSuccess(response));
+        long impossible = count(report, MigrationFinding.IMPOSSIBLE);
+        if (impossible > 0) {
             throw CtlException.error(
                     CtlException.DATA_ERROR,
-                    (impossibleCount == 1 ? "1 object" : impossibleCount + " objects")
+                    (impossible == 1 ? "1 object" : impossible + " objects")
                             + " cannot move: see the result 'not possible' above. Nothing was changed.");
         }
-        invocation.printInfo("Everything can move. Nothing was changed.");
+        call.printInfo("Everything can move. Nothing was changed.");
     }
 
     private static JsonNode readDefinitions(String file) {
@@ -115,8 +115,8 @@ final class MigrateVerb {
         }
     }
 
-    private static String sourceUri(Invocation invocation) {
-        String from = invocation.option(FROM);
+    private static String sourceUri(Invocation call) {
+        String from = call.option(FROM);
         if (from == null) {
             throw new UsageException("Error (argument validation): name the HTTP API of the source cluster:"
                     + " --from http://user:password@host:15672");
@@ -124,22 +124,21 @@ final class MigrateVerb {
         return from;
     }
 
-    private static void start(Invocation invocation) {
+    private static void start(Invocation call) {
         Map<String, Object> body = new LinkedHashMap<>();
-        if (invocation.has(FROM)) {
-            body.put(FROM, sourceUri(invocation));
+        if (call.has(FROM)) {
+            body.put(FROM, sourceUri(call));
         }
-        String amqp = invocation.option(AMQP);
+        String amqp = call.option(AMQP);
         if (amqp != null) {
             body.put(AMQP, List.of(amqp.split(",")));
         }
-        NodeResponse response = invocation.request("POST", PATH, body);
-        MigrationReport report = printReport(invocation, requireSuccess(response));
+        Response response = call.request("POST", PATH, body);
+        MigrationReport report = printReport(call, requireSuccess(response));
         if (report.test() != null) {
-            invocation.printInfo(
-                    "The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
+            call.printInfo("The definitions are imported, and all queues are ready to migrate: " + report.test() + ".");
         }
-        invocation.printInfo("Move the consumers now, then the publishers. See 'migrate status'.");
+        call.printInfo("Move the consumers now, then the publishers. See 'migrate status'.");
     }
 
     private static long count(MigrationReport report, String result) {
@@ -149,17 +148,17 @@ final class MigrateVerb {
     }
 
     /** Prints the findings that need attention and a summary, and returns the parsed report. */
-    private static MigrationReport printReport(Invocation invocation, NodeResponse response) {
+    private static MigrationReport printReport(Invocation call, Response response) {
         MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
-        if (invocation.isJson()) {
-            invocation.print(response.body());
+        if (call.isJson()) {
+            call.print(response.body());
             return report;
         }
-        Listing listing = new Listing(invocation, List.of("kind", "vhost", "name", "result", "note"));
+        Listing listing = new Listing(call, List.of("kind", "vhost", "name", "result", "note"));
         Map<String, Integer> countsByKind = new TreeMap<>();
         for (MigrationFinding finding : report.findings()) {
             countsByKind.merge(finding.kind(), 1, Integer::sum);
-            if (invocation.has(ALL) || finding.note() != null) {
+            if (call.has(ALL) || finding.note() != null) {
                 listing.add(Map.of(
                         "kind", toCell(finding.kind()),
                         "vhost", toCell(finding.vhost()),
@@ -172,35 +171,33 @@ final class MigrateVerb {
         String counts = countsByKind.entrySet().stream()
                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .collect(Collectors.joining(", "));
-        invocation.printInfo(
-                "Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
-                        + count(report, MigrationFinding.DIFFERENT) + " differ, "
-                        + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
+        call.printInfo("Objects checked (" + counts + "): " + count(report, MigrationFinding.SAME) + " stay the same, "
+                + count(report, MigrationFinding.DIFFERENT) + " differ, "
+                + count(report, MigrationFinding.IMPOSSIBLE) + " cannot move.");
         if (!report.policyWarning().isEmpty()) {
-            invocation.printInfo(
-                    "Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
+            call.printInfo("Warning: " + report.policyWarning() + " The notes above say why, and how to prevent it.");
         }
-        printEstimate(invocation, report);
+        printEstimate(call, report);
         return report;
     }
 
-    private static void printEstimate(Invocation invocation, MigrationReport report) {
-        if (report.messages() == null && !invocation.has(FILE)) {
-            invocation.printInfo(
+    private static void printEstimate(Invocation call, MigrationReport report) {
+        if (report.messages() == null && !call.has(FILE)) {
+            call.printInfo(
                     "The source cluster has no statistics for some queues. 'migrate status' counts their messages.");
         } else if (report.messages() != null && report.bytes() != null) {
-            String freeSpaceText = report.diskFree() == null
+            String freeSpace = report.diskFree() == null
                     ? ""
                     : String.format(
                             Locale.ROOT,
                             "; the node here with the least space has %d MiB free",
                             report.diskFree() / MIB);
-            invocation.printInfo(String.format(
+            call.printInfo(String.format(
                     Locale.ROOT,
                     "%d messages are queued on the source cluster. They take %d MiB for each replica%s. To move them takes about %d minutes.",
                     report.messages(),
                     report.bytes() / MIB,
-                    freeSpaceText,
+                    freeSpace,
                     1 + report.messages() / MESSAGES_PER_SECOND / 60));
         }
     }
@@ -209,23 +206,23 @@ final class MigrateVerb {
         return ControlClient.JSON.valueToTree(value == null ? "" : value);
     }
 
-    private static void status(Invocation invocation) {
-        JsonNode body = requireSuccess(invocation.request("GET", PATH, null)).body();
-        if (invocation.isJson()) {
-            invocation.print(body);
+    private static void status(Invocation call) {
+        JsonNode body = requireSuccess(call.request("GET", PATH, null)).body();
+        if (call.isJson()) {
+            call.print(body);
             return;
         }
         MigrationView view = ControlClient.JSON.treeToValue(body, MigrationView.class);
-        invocation.printInfo(
+        call.printInfo(
                 view.direction().equals(MigrationView.BACK)
                         ? "Messages go back to " + view.source()
                         : "Messages come from " + view.source());
         if (view.error() != null) {
-            invocation.print("Error: " + view.error());
+            call.print("Error: " + view.error());
         }
-        view.faults().forEach(each -> invocation.print("Error: " + each));
+        view.faults().forEach(error -> call.print("Error: " + error));
         Listing queues = new Listing(
-                invocation, List.of("vhost", "name", "left", "per_second", "seconds_left", "moved", "state", "reason"));
+                call, List.of("vhost", "name", "left", "per_second", "seconds_left", "moved", "state", "reason"));
         for (MovingQueue queue : view.queues()) {
             queues.add(Map.of(
                     "vhost", toCell(queue.vhost()),
@@ -238,10 +235,10 @@ final class MigrateVerb {
                     "reason", toCell(queue.reason())));
         }
         queues.printStream();
-        invocation.printInfo(view.clients().size() + " clients are still connected to "
+        call.printInfo(view.clients().size() + " clients are still connected to "
                 + (view.direction().equals(MigrationView.BACK) ? "this" : "the source") + " cluster"
                 + (view.clients().isEmpty() ? "." : ":"));
-        Listing clients = new Listing(invocation, List.of("client", "address", "user", "vhost", "protocol"));
+        Listing clients = new Listing(call, List.of("client", "address", "user", "vhost", "protocol"));
         for (RemainingClient client : view.clients()) {
             clients.add(Map.of(
                     "client", toCell(client.name()),
@@ -253,38 +250,36 @@ final class MigrateVerb {
         clients.printStream();
     }
 
-    private static void drain(Invocation invocation) {
-        String pattern = invocation.arguments().size() > 1 ? invocation.argument(1) : ".*";
-        requireSuccess(invocation.request("POST", PATH + "/drain", Map.of("pattern", pattern)));
-        invocation.printInfo(
-                "All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
+    private static void drain(Invocation call) {
+        String pattern = call.args().size() > 1 ? call.arg(1) : ".*";
+        requireSuccess(call.request("POST", PATH + "/drain", Map.of("pattern", pattern)));
+        call.printInfo("All messages of queues that match '" + pattern + "' are being drained. See 'migrate status'.");
     }
 
-    private static void reverse(Invocation invocation) {
-        requireSuccess(invocation.request("POST", PATH + "/back", null));
-        invocation.printInfo(
+    private static void reverse(Invocation call) {
+        requireSuccess(call.request("POST", PATH + "/back", null));
+        call.printInfo(
                 "Messages now flow back to the source cluster, as its consumers ask for them. Move the clients back,"
                         + " then 'migrate drain'.");
     }
 
-    private static void finish(Invocation invocation) {
-        String query =
-                invocation.has(FORCE) ? "?force=true" : invocation.has("ignore-clients") ? "?ignore-clients=true" : "";
-        NodeResponse response = requireSuccess(invocation.request("DELETE", PATH + query, null));
+    private static void finish(Invocation call) {
+        String query = call.has(FORCE) ? "?force=true" : call.has("ignore-clients") ? "?ignore-clients=true" : "";
+        Response response = requireSuccess(call.request("DELETE", PATH + query, null));
         MigrationReport report = ControlClient.JSON.treeToValue(response.body(), MigrationReport.class);
         for (MigrationFinding finding : report.findings()) {
             if (finding.result().equals(MigrationFinding.IMPOSSIBLE)) {
                 String prefix = finding.vhost() == null ? "" : finding.name() + " in vhost " + finding.vhost() + ": ";
-                invocation.print("Error: " + prefix + finding.note());
+                call.print("Error: " + prefix + finding.note());
             }
         }
-        String addedSummary = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
+        String added = count(report, MigrationFinding.DIFFERENT) + " shovels and upstreams added.";
         if (report.doubt() == null) {
-            invocation.printInfo("The migration is finished, with " + addedSummary
-                    + " The cluster that was left is empty. Stop it now.");
+            call.printInfo(
+                    "The migration is finished, with " + added + " The cluster that was left is empty. Stop it now.");
         } else {
-            invocation.print("The migration is ended, with " + addedSummary
-                    + " Keep the data of the cluster that was left: " + report.doubt() + ".");
+            call.print("The migration is ended, with " + added + " Keep the data of the cluster that was left: "
+                    + report.doubt() + ".");
         }
     }
 }

@@ -12,97 +12,95 @@ final class NodeStatus {
 
     private NodeStatus() {}
 
-    static void print(Invocation invocation) {
-        ControlClient client = invocation.client();
-        JsonNode node = client.get(PercentEncoding.path("nodes", invocation.node()));
+    static void print(Invocation call) {
+        ControlClient client = call.client();
+        JsonNode node = client.get(PercentEncoding.path("nodes", call.node()));
         JsonNode overview = client.get("/overview");
         JsonNode nodes = client.get("/nodes");
         int vhostCount = client.get("/vhosts?disable_stats=true").size();
         String state = client.state();
-        if (invocation.isJson()) {
-            ObjectNode json = toJson(invocation, node, overview, vhostCount).put("state", state);
+        if (call.isJson()) {
+            ObjectNode json = toJson(call, node, overview, vhostCount).put("state", state);
             json.set("alarms", AlarmFormatter.json(nodes));
-            invocation.print(json);
+            call.print(json);
             return;
         }
-        invocation.printInfo("Status of node " + invocation.node() + " ...");
-        warnIfPaused(invocation, state);
-        printRuntime(invocation, node, overview);
-        printResources(invocation, node, nodes);
-        printTotals(invocation, overview, vhostCount);
+        call.printInfo("Status of node " + call.node() + " ...");
+        warnIfPaused(call, state);
+        printRuntime(call, node, overview);
+        printResources(call, node, nodes);
+        printTotals(call, overview, vhostCount);
     }
 
     /** Prints a warning if the node is paused. It comes first, because the rest of the output looks normal. */
-    static void warnIfPaused(Invocation invocation, String state) {
+    static void warnIfPaused(Invocation call, String state) {
         if (state.equals("paused")) {
-            invocation.print(heading("Paused"));
-            invocation.print(
-                    "Node " + invocation.node()
+            call.print(heading("Paused"));
+            call.print(
+                    "Node " + call.node()
                             + " is paused and serves no clients: it has no majority of the cluster, or its disk is not responding.");
-            invocation.print(
+            call.print(
                     "It resumes automatically. Start the other nodes, or repair the network. If they are permanently lost, use force_boot.");
-            invocation.print("Its view of the cluster may be stale.\n");
+            call.print("Its view of the cluster may be stale.\n");
         }
     }
 
-    private static void printRuntime(Invocation invocation, JsonNode node, JsonNode overview) {
-        invocation.print(heading("Runtime"));
-        invocation.print("OS PID: " + node.path("os_pid").asString(""));
-        invocation.print("OS: Linux");
-        invocation.print("Uptime (seconds): " + node.path("uptime").asLong(0) / 1000);
-        invocation.print("Is under maintenance?: " + UpgradeVerbs.isDrained(invocation));
-        invocation.print(
-                "RabbitMQ version: " + overview.path("rabbitmq_version").asString(""));
-        invocation.print("Leveret version: " + node.path("version").asString(""));
-        invocation.print("Node name: " + invocation.node());
-        invocation.print("Runtime: " + overview.path("erlang_full_version").asString(""));
-        invocation.print("Cluster heartbeat timeout (net_ticktime): "
+    private static void printRuntime(Invocation call, JsonNode node, JsonNode overview) {
+        call.print(heading("Runtime"));
+        call.print("OS PID: " + node.path("os_pid").asString(""));
+        call.print("OS: Linux");
+        call.print("Uptime (seconds): " + node.path("uptime").asLong(0) / 1000);
+        call.print("Is under maintenance?: " + UpgradeVerbs.isDrained(call));
+        call.print("RabbitMQ version: " + overview.path("rabbitmq_version").asString(""));
+        call.print("Leveret version: " + node.path("version").asString(""));
+        call.print("Node name: " + call.node());
+        call.print("Runtime: " + overview.path("erlang_full_version").asString(""));
+        call.print("Cluster heartbeat timeout (net_ticktime): "
                 + node.path("net_ticktime").asInt(0));
     }
 
-    private static void printResources(Invocation invocation, JsonNode node, JsonNode nodes) {
-        MemoryUnit unit = MemoryUnit.of(invocation);
-        invocation.print("\n" + heading("Plugins"));
-        invocation.print("Enabled plugins:\n");
-        node.path("enabled_plugins").forEach(element -> invocation.print(" * " + element.asString("")));
-        invocation.print("\n" + heading("Data directory"));
-        invocation.print("Node data directory: " + node.path("db_dir").asString(""));
-        invocation.print("\n" + heading("Config files"));
-        node.path("config_files").forEach(element -> invocation.print(" * " + element.asString("")));
-        invocation.print("\n" + heading("Log file(s)"));
-        node.path("log_files").forEach(element -> invocation.print(" * " + element.asString("")));
-        invocation.print("\n" + heading("Alarms"));
-        invocation.print(AlarmFormatter.text(nodes));
-        invocation.print("\n" + heading("Memory"));
-        invocation.print("Total memory used: " + unit.format(node.path("mem_used")));
-        invocation.print(
+    private static void printResources(Invocation call, JsonNode node, JsonNode nodes) {
+        MemoryUnit unit = MemoryUnit.of(call);
+        call.print("\n" + heading("Plugins"));
+        call.print("Enabled plugins:\n");
+        node.path("enabled_plugins").forEach(name -> call.print(" * " + name.asString("")));
+        call.print("\n" + heading("Data directory"));
+        call.print("Node data directory: " + node.path("db_dir").asString(""));
+        call.print("\n" + heading("Config files"));
+        node.path("config_files").forEach(name -> call.print(" * " + name.asString("")));
+        call.print("\n" + heading("Log file(s)"));
+        node.path("log_files").forEach(name -> call.print(" * " + name.asString("")));
+        call.print("\n" + heading("Alarms"));
+        call.print(AlarmFormatter.text(nodes));
+        call.print("\n" + heading("Memory"));
+        call.print("Total memory used: " + unit.format(node.path("mem_used")));
+        call.print(
                 "Calculation strategy: " + node.path("mem_calculation_strategy").asString("rss"));
-        invocation.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
+        call.print("Memory high watermark setting: computed to: " + unit.format(node.path("mem_limit")));
         if (node.has("heap_max")) {
-            invocation.print(
-                    "Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
+            call.print("Heap: " + unit.format(node.path("heap_used")) + " of " + unit.format(node.path("heap_max")));
         }
-        invocation.print("\n" + heading("File Descriptors"));
-        invocation.print("Total: " + ValueFormatter.toPlainText(node.path("fd_used")) + ", limit: "
+        call.print("\n" + heading("File Descriptors"));
+        call.print("Total: " + ValueFormatter.toPlainText(node.path("fd_used")) + ", limit: "
                 + ValueFormatter.toPlainText(node.path("fd_total")));
-        invocation.print("Sockets: " + ValueFormatter.toPlainText(node.path("sockets_used")) + ", limit: "
+        call.print("Sockets: " + ValueFormatter.toPlainText(node.path("sockets_used")) + ", limit: "
                 + ValueFormatter.toPlainText(node.path("sockets_total")));
-        invocation.print("\n" + heading("Free Disk Space"));
-        invocation.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
-        invocation.print("Free disk space: " + unit.format(node.path("disk_free")));
+        call.print("\n" + heading("Free Disk Space"));
+        call.print("Low free disk space watermark: " + unit.format(node.path("disk_free_limit")));
+        call.print("Free disk space: " + unit.format(node.path("disk_free")));
     }
 
-    private static void printTotals(Invocation invocation, JsonNode overview, int vhostCount) {
-        invocation.print("\n" + heading("Totals"));
-        invocation.print("Connection count: "
+    private static void printTotals(Invocation call, JsonNode overview, int vhostCount) {
+        call.print("\n" + heading("Totals"));
+        call.print("Connection count: "
                 + ValueFormatter.toPlainText(overview.path("object_totals").path("connections")));
-        invocation.print("Queue count: "
+        call.print("Queue count: "
                 + ValueFormatter.toPlainText(overview.path("object_totals").path("queues")));
-        invocation.print("Virtual host count: " + vhostCount);
-        invocation.print("\n" + heading("Listeners"));
+        call.print("Virtual host count: " + vhostCount);
+        call.print("\n" + heading("Listeners"));
         for (JsonNode listener : overview.path("listeners")) {
-            if (listener.path("node").asString("").equals(invocation.node())) {
-                invocation.print(ListenerFormatter.text("Interface", listener));
+            if (listener.path("node").asString("").equals(call.node())) {
+                call.print(ListenerFormatter.text("Interface", listener));
             }
         }
     }
@@ -111,16 +109,16 @@ final class NodeStatus {
         return title + "\n";
     }
 
-    private static ObjectNode toJson(Invocation invocation, JsonNode node, JsonNode overview, int vhostCount) {
+    private static ObjectNode toJson(Invocation call, JsonNode node, JsonNode overview, int vhostCount) {
         ObjectNode json = ValueFormatter.newObject();
         json.put("data_directory", node.path("db_dir").asString(""));
         json.set("disk_free", node.path("disk_free"));
         json.set("disk_free_limit", node.path("disk_free_limit"));
         json.put("erlang_version", overview.path("erlang_full_version").asString(""));
-        json.put("is_under_maintenance", UpgradeVerbs.isDrained(invocation));
-        var listeners = ValueFormatter.NODE_FACTORY.arrayNode();
+        json.put("is_under_maintenance", UpgradeVerbs.isDrained(call));
+        var listeners = ValueFormatter.NODES.arrayNode();
         overview.path("listeners").values().stream()
-                .filter(listener -> listener.path("node").asString("").equals(invocation.node()))
+                .filter(listener -> listener.path("node").asString("").equals(call.node()))
                 .forEach(listener -> listeners.add(ListenerFormatter.json(listener)));
         json.set("listeners", listeners);
         json.set("net_ticktime", node.path("net_ticktime"));

@@ -32,16 +32,13 @@ final class NodeVerbs {
                         "start_app",
                         Group.NODES,
                         "Starts the broker on a node whose process is running",
-                        invocation ->
-                                runAppAction(invocation, "start_app", "Starting node " + invocation.node() + " ...")),
+                        call -> runAppAction(call, "start_app", "Starting node " + call.node() + " ...")),
                 Verb.of(
                         "stop_app",
                         Group.NODES,
                         "Stops the broker, leaving the process running",
-                        invocation -> runAppAction(
-                                invocation,
-                                "stop_app",
-                                "Stopping rabbit application on node " + invocation.node() + " ...")),
+                        call -> runAppAction(
+                                call, "stop_app", "Stopping rabbit application on node " + call.node() + " ...")),
                 Verb.of(
                                 "await_online_nodes",
                                 Group.CLUSTER,
@@ -73,84 +70,83 @@ final class NodeVerbs {
                         NodeVerbs::healthCheck));
     }
 
-    private static void ping(Invocation invocation) {
-        invocation.printInfo("Will ping " + invocation.node()
+    private static void ping(Invocation call) {
+        call.printInfo("Will ping " + call.node()
                 + ". This only checks if the OS process is running and registered with" + " epmd. Timeout: 60000 ms.");
         try {
-            invocation.client().state();
+            call.client().state();
         } catch (NodeUnreachableException e) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "Failed to connect and authenticate to " + invocation.node() + " in 60000 ms");
+                    CtlException.UNAVAILABLE, "Failed to connect and authenticate to " + call.node() + " in 60000 ms");
         }
-        invocation.printResult("Ping succeeded");
+        call.printResult("Ping succeeded");
     }
 
-    private static void runAppAction(Invocation invocation, String action, String message) {
-        invocation.client().get("/node/process");
-        invocation.printInfo(message);
-        invocation.call("POST", "/node/process/" + action, null);
+    private static void runAppAction(Invocation call, String action, String message) {
+        call.client().get("/node/process");
+        call.printInfo(message);
+        call.call("POST", "/node/process/" + action, null);
     }
 
-    private static void awaitStartup(Invocation invocation) {
-        boolean isUp = Await.until(Await.timeoutSeconds(invocation, AWAIT_SECONDS), invocation.client()::isRunning);
+    private static void awaitStartup(Invocation call) {
+        boolean isUp = Await.until(Await.timeoutSeconds(call, AWAIT_SECONDS), call.client()::isRunning);
         if (!isUp) {
             throw CtlException.error(
-                    CtlException.SOFTWARE, "timed out while waiting for node " + invocation.node() + " to start");
+                    CtlException.SOFTWARE, "timed out while waiting for node " + call.node() + " to start");
         }
     }
 
     /** Returns whether the node is still starting. It may be waiting for the same nodes as the caller. */
-    private static boolean isStarting(Invocation invocation) {
-        return invocation.client().state().equals("starting");
+    private static boolean isStarting(Invocation call) {
+        return call.client().state().equals("starting");
     }
 
-    private static void awaitNodes(Invocation invocation) {
-        if (!invocation.argument(0).matches("[0-9]{1,6}")) {
+    private static void awaitNodes(Invocation call) {
+        if (!call.arg(0).matches("[0-9]{1,6}")) {
             throw UsageException.badArgument("the count must be a positive integer");
         }
-        int count = Integer.parseInt(invocation.argument(0));
-        invocation.printInfo("Will wait for at least " + count + " nodes to join the cluster of " + invocation.node()
-                + ". Timeout: " + Await.timeoutSeconds(invocation, AWAIT_SECONDS) + " seconds.");
+        int count = Integer.parseInt(call.arg(0));
+        call.printInfo("Will wait for at least " + count + " nodes to join the cluster of " + call.node()
+                + ". Timeout: " + Await.timeoutSeconds(call, AWAIT_SECONDS) + " seconds.");
         boolean hasEnoughNodes = Await.until(
-                Await.timeoutSeconds(invocation, AWAIT_SECONDS),
-                () -> !isStarting(invocation)
-                        && invocation.client().get("/nodes").values().stream()
+                Await.timeoutSeconds(call, AWAIT_SECONDS),
+                () -> !isStarting(call)
+                        && call.client().get("/nodes").values().stream()
                                         .filter(node -> node.path("running").asBoolean(false))
                                         .count()
                                 >= count);
         if (!hasEnoughNodes) {
             throw CtlException.error(
                     CtlException.SOFTWARE,
-                    "Error: timed out while waiting. Not enough nodes joined " + invocation.node() + "'s cluster.");
+                    "Error: timed out while waiting. Not enough nodes joined " + call.node() + "'s cluster.");
         }
     }
 
-    private static void forceBoot(Invocation invocation) {
-        MemberVerbs.requireStopped(invocation);
-        invocation.call("POST", "/node/process/force_boot", null);
+    private static void forceBoot(Invocation call) {
+        MemberVerbs.requireStopped(call);
+        call.call("POST", "/node/process/force_boot", null);
     }
 
-    private static void forceBootReport(Invocation invocation) {
-        JsonNode lines = invocation.client().get("/node/process/force_boot");
-        invocation.printInfo("Listing the outcome for the queues of " + invocation.node() + " after force_boot ...");
+    private static void forceBootReport(Invocation call) {
+        JsonNode lines = call.client().get("/node/process/force_boot");
+        call.printInfo("Listing the outcome for the queues of " + call.node() + " after force_boot ...");
         List<String> columns = List.of("vhost", "name", "outcome", "held", "came_back", "may_come_twice", "abandoned");
-        new Listing(invocation, columns).addAll(lines).printStream();
+        new Listing(call, columns).addAll(lines).printStream();
     }
 
-    private static void setClusterName(Invocation invocation) {
-        invocation.announce("Setting cluster name to " + invocation.argument(0) + " ...");
-        invocation.call("PUT", "/cluster-name", ValueFormatter.newObject().put("name", invocation.argument(0)));
+    private static void setClusterName(Invocation call) {
+        call.announce("Setting cluster name to " + call.arg(0) + " ...");
+        call.call("PUT", "/cluster-name", ValueFormatter.newObject().put("name", call.arg(0)));
     }
 
-    private static void healthCheck(Invocation invocation) {
-        JsonNode node = invocation.client().get("/node");
-        invocation.printInfo("Timeout: 70 seconds ...");
-        invocation.printInfo("Checking health of node " + invocation.node() + " ...");
+    private static void healthCheck(Invocation call) {
+        JsonNode node = call.client().get("/node");
+        call.printInfo("Timeout: 70 seconds ...");
+        call.printInfo("Checking health of node " + call.node() + " ...");
         if (!node.path("state").asString("").equals("running")) {
             throw CtlException.error(
                     CtlException.SOFTWARE, "the node is " + node.path("state").asString("not running"));
         }
-        invocation.print("Health check passed");
+        call.print("Health check passed");
     }
 }

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -51,63 +51,53 @@ final class ParameterVerbs {
         return ValueFormatter.newObject().set("value", PolicyVerbs.parseJson(json));
     }
 
-    private static void set(Invocation invocation) {
-        invocation.announce(
-                "Setting runtime parameter \"" + invocation.argument(1) + "\" for component \"" + invocation.argument(0)
-                        + "\" to \"" + invocation.argument(2) + "\" in vhost \"" + invocation.vhost() + "\" ...");
-        invocation
-                .request(
+    private static void set(Invocation call) {
+        call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
+                + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
+        call.request(
                         "PUT",
-                        PercentEncoding.path(
-                                "parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
-                        valueBody(invocation.argument(2)))
-                .bodyOrThrow(CtlException.noVhost(invocation.vhost()));
+                        PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)),
+                        valueBody(call.arg(2)))
+                .bodyOrThrow(CtlException.noVhost(call.vhost()));
     }
 
-    private static void clear(Invocation invocation) {
-        invocation.announce("Clearing runtime parameter \"" + invocation.argument(1) + "\" for component \""
-                + invocation.argument(0) + "\" on vhost \"" + invocation.vhost() + "\" ...");
-        requireFound(invocation.request(
-                "DELETE",
-                PercentEncoding.path("parameters", invocation.argument(0), invocation.vhost(), invocation.argument(1)),
-                null));
+    private static void clear(Invocation call) {
+        call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
+                + "\" on vhost \"" + call.vhost() + "\" ...");
+        requireFound(call.request(
+                "DELETE", PercentEncoding.path("parameters", call.arg(0), call.vhost(), call.arg(1)), null));
     }
 
-    private static void setGlobal(Invocation invocation) {
-        invocation.announce("Setting global runtime parameter \"" + invocation.argument(0) + "\" to \""
-                + invocation.argument(1) + "\" ...");
-        invocation.call(
-                "PUT",
-                PercentEncoding.path("global-parameters", invocation.argument(0)),
-                valueBody(invocation.argument(1)));
+    private static void setGlobal(Invocation call) {
+        call.announce("Setting global runtime parameter \"" + call.arg(0) + "\" to \"" + call.arg(1) + "\" ...");
+        call.call("PUT", PercentEncoding.path("global-parameters", call.arg(0)), valueBody(call.arg(1)));
     }
 
-    private static void clearGlobal(Invocation invocation) {
-        invocation.announce("Clearing global runtime parameter \"" + invocation.argument(0) + "\" ...");
-        requireFound(
-                invocation.request("DELETE", PercentEncoding.path("global-parameters", invocation.argument(0)), null));
+    private static void clearGlobal(Invocation call) {
+        call.announce("Clearing global runtime parameter \"" + call.arg(0) + "\" ...");
+        requireFound(call.request("DELETE", PercentEncoding.path("global-parameters", call.arg(0)), null));
     }
 
-    private static void requireFound(NodeResponse response) {
+    private static void requireFound(Response response) {
         response.bodyOrThrow(CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist"));
     }
 
-    private static void list(Invocation invocation) {
-        NodeResponse response = invocation.request("GET", "/parameters", null);
-        invocation.printInfo("Listing runtime parameters for vhost \"" + invocation.vhost() + "\" ...");
-        VhostVerbs.checkExists(invocation);
-        Listing listing = new Listing(invocation, List.of("component", "name", "value"));
+    private static void list(Invocation call) {
+        Response response = call.request("GET", "/parameters", null);
+        call.printInfo("Listing runtime parameters for vhost \"" + call.vhost() + "\" ...");
+        VhostVerbs.checkExists(call);
+        Listing listing = new Listing(call, List.of("component", "name", "value"));
         ControlClient.requireOk(response).body().values().stream()
-                .filter(element -> element.path("vhost").asString("").equals(invocation.vhost()))
+                .filter(param -> param.path("vhost").asString("").equals(call.vhost()))
                 .forEach(listing::addWithJsonValue);
         listing.printList();
     }
 
-    private static void listGlobal(Invocation invocation) {
-        JsonNode parameters = invocation.client().get("/global-parameters");
-        invocation.printInfo("Listing global runtime parameters ...");
-        Listing listing = new Listing(invocation, List.of("name", "value"));
-        parameters.forEach(listing::addWithJsonValue);
+    private static void listGlobal(Invocation call) {
+        JsonNode params = call.client().get("/global-parameters");
+        call.printInfo("Listing global runtime parameters ...");
+        Listing listing = new Listing(call, List.of("name", "value"));
+        params.forEach(listing::addWithJsonValue);
         listing.printList();
     }
 }

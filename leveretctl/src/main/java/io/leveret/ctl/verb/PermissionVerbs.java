@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -39,31 +39,28 @@ final class PermissionVerbs {
                                 "list_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user permissions in a virtual host",
-                                invocation -> listForVhost(invocation, "permissions", "permissions", COLUMNS_BY_USER))
+                                call -> listForVhost(call, "permissions", "permissions", COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists topic permissions in a virtual host",
-                                invocation -> listForVhost(
-                                        invocation, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_USER))
+                                call -> listForVhost(
+                                        call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_USER))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_user_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists permissions of a user across all virtual hosts",
-                                invocation -> listForUser(invocation, "permissions", "permissions", COLUMNS_BY_VHOST)
+                                call -> listForUser(call, "permissions", "permissions", COLUMNS_BY_VHOST)
                                         .printList())
                         .withArguments("<username>"),
                 Verb.of(
                                 "list_user_topic_permissions",
                                 Group.ACCESS_CONTROL,
                                 "Lists user topic permissions",
-                                invocation -> listForUser(
-                                                invocation,
-                                                "topic-permissions",
-                                                "topic permissions",
-                                                TOPIC_COLUMNS_BY_VHOST)
+                                call -> listForUser(
+                                                call, "topic-permissions", "topic permissions", TOPIC_COLUMNS_BY_VHOST)
                                         .printWithoutHeader())
                         .withArguments("<username>"));
     }
@@ -106,49 +103,45 @@ final class PermissionVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static void checkUserExists(Invocation invocation) {
-        NodeResponse user = invocation.request("GET", PercentEncoding.path("users", invocation.argument(0)), null);
+    private static void checkUserExists(Invocation call) {
+        Response user = call.request("GET", PercentEncoding.path("users", call.arg(0)), null);
         if (user.isMissing()) {
-            throw CtlException.error(CtlException.NO_USER, "User " + invocation.argument(0) + " does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User " + call.arg(0) + " does not exist");
         }
     }
 
     /** Fails if the user or the vhost does not exist. Each case has its own message and status. */
-    private static void checkUserAndVhostExist(Invocation invocation) {
-        checkUserExists(invocation);
-        NodeResponse vhost = invocation.request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null);
+    private static void checkUserAndVhostExist(Invocation call) {
+        checkUserExists(call);
+        Response vhost = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null);
         if (vhost.isMissing()) {
-            throw CtlException.error(
-                    CtlException.UNAVAILABLE, "Virtual host " + invocation.vhost() + " does not exist");
+            throw CtlException.error(CtlException.UNAVAILABLE, "Virtual host " + call.vhost() + " does not exist");
         }
     }
 
-    private static void set(Invocation invocation) {
-        invocation.announce("Setting permissions for user \"" + invocation.argument(0) + "\" in vhost \""
-                + invocation.vhost() + "\" ...");
-        checkUserAndVhostExist(invocation);
-        putPermissions(invocation, invocation.vhost());
+    private static void set(Invocation call) {
+        call.announce("Setting permissions for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+        putPermissions(call, call.vhost());
     }
 
-    private static void setGlobally(Invocation invocation) {
-        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
-        invocation.printInfo(
-                "Setting permissions for user \"" + invocation.argument(0) + "\" in all virtual hosts ...");
-        checkUserExists(invocation);
-        vhosts.forEach(vhost -> putPermissions(invocation, vhost.path("name").asString("")));
+    private static void setGlobally(Invocation call) {
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.printInfo("Setting permissions for user \"" + call.arg(0) + "\" in all virtual hosts ...");
+        checkUserExists(call);
+        vhosts.forEach(vhost -> putPermissions(call, vhost.path("name").asString("")));
     }
 
-    private static void putPermissions(Invocation invocation, String vhost) {
+    private static void putPermissions(Invocation call, String vhost) {
         ObjectNode body = ValueFormatter.newObject()
-                .put("configure", invocation.argument(1))
-                .put("write", invocation.argument(2))
-                .put("read", invocation.argument(3));
-        requirePatternsAccepted(
-                invocation.request("PUT", PercentEncoding.path("permissions", vhost, invocation.argument(0)), body));
+                .put("configure", call.arg(1))
+                .put("write", call.arg(2))
+                .put("read", call.arg(3));
+        requireAccepted(call.request("PUT", PercentEncoding.path("permissions", vhost, call.arg(0)), body));
     }
 
     /** Throws if the response is an error. An invalid regex is reported as the Erlang term scripts expect. */
-    private static void requirePatternsAccepted(NodeResponse response) {
+    private static void requireAccepted(Response response) {
         Matcher matcher = INVALID_REGEX_ERROR.matcher(response.isOk() ? "" : response.reason());
         if (matcher.matches()) {
             throw CtlException.error(
@@ -159,60 +152,48 @@ final class PermissionVerbs {
         ControlClient.requireOk(response);
     }
 
-    private static void setTopic(Invocation invocation) {
-        invocation.announce("Setting topic permissions on \"" + invocation.argument(1) + "\" for user \""
-                + invocation.argument(0) + "\" in vhost \"" + invocation.vhost() + "\" ...");
-        checkUserAndVhostExist(invocation);
+    private static void setTopic(Invocation call) {
+        call.announce("Setting topic permissions on \"" + call.arg(1) + "\" for user \"" + call.arg(0)
+                + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
         ObjectNode body = ValueFormatter.newObject()
-                .put("exchange", invocation.argument(1))
-                .put("write", invocation.argument(2))
-                .put("read", invocation.argument(3));
-        requirePatternsAccepted(invocation.request(
-                "PUT", PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0)), body));
+                .put("exchange", call.arg(1))
+                .put("write", call.arg(2))
+                .put("read", call.arg(3));
+        requireAccepted(
+                call.request("PUT", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)), body));
     }
 
-    private static void clear(Invocation invocation) {
-        invocation.announce("Clearing permissions for user \"" + invocation.argument(0) + "\" in vhost \""
-                + invocation.vhost() + "\" ...");
-        checkUserAndVhostExist(invocation);
+    private static void clear(Invocation call) {
+        call.announce("Clearing permissions for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
 
-        invocation
-                .request(
-                        "DELETE", PercentEncoding.path("permissions", invocation.vhost(), invocation.argument(0)), null)
+        call.request("DELETE", PercentEncoding.path("permissions", call.vhost(), call.arg(0)), null)
                 .requireOkOrMissing();
     }
 
-    private static void clearTopic(Invocation invocation) {
-        invocation.client().get("/node");
-        boolean hasExchange = invocation.arguments().size() > 1;
-        invocation.printInfo(
-                "Clearing topic permissions " + (hasExchange ? "on \"" + invocation.argument(1) + "\" " : "")
-                        + "for user \"" + invocation.argument(0) + "\" in vhost \"" + invocation.vhost() + "\" ...");
-        checkUserAndVhostExist(invocation);
-        String exchange = hasExchange ? PercentEncoding.path(invocation.argument(1)) : "";
-        invocation
-                .request(
-                        "DELETE",
-                        PercentEncoding.path("topic-permissions", invocation.vhost(), invocation.argument(0))
-                                + exchange,
-                        null)
+    private static void clearTopic(Invocation call) {
+        call.client().get("/node");
+        boolean hasExchange = call.args().size() > 1;
+        call.printInfo("Clearing topic permissions " + (hasExchange ? "on \"" + call.arg(1) + "\" " : "")
+                + "for user \"" + call.arg(0) + "\" in vhost \"" + call.vhost() + "\" ...");
+        checkUserAndVhostExist(call);
+        String exchange = hasExchange ? PercentEncoding.path(call.arg(1)) : "";
+        call.request("DELETE", PercentEncoding.path("topic-permissions", call.vhost(), call.arg(0)) + exchange, null)
                 .requireOkOrMissing();
     }
 
-    private static void listForVhost(Invocation invocation, String kind, String label, List<String> columns) {
-        NodeResponse response =
-                invocation.request("GET", PercentEncoding.path("vhosts", invocation.vhost(), kind), null);
-        invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
-        new Listing(invocation, columns)
-                .addAll(response.bodyOrThrow(CtlException.noVhost(invocation.vhost())))
+    private static void listForVhost(Invocation call, String kind, String label, List<String> columns) {
+        Response response = call.request("GET", PercentEncoding.path("vhosts", call.vhost(), kind), null);
+        call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
+        new Listing(call, columns)
+                .addAll(response.bodyOrThrow(CtlException.noVhost(call.vhost())))
                 .printList();
     }
 
-    private static Listing listForUser(Invocation invocation, String kind, String label, List<String> columns) {
-        NodeResponse response =
-                invocation.request("GET", PercentEncoding.path("users", invocation.argument(0), kind), null);
-        invocation.printInfo("Listing " + label + " for user \"" + invocation.argument(0) + "\" ...");
-        return new Listing(invocation, columns)
-                .addAll(response.bodyOrThrow(UserVerbs.noSuchUser(invocation.argument(0))));
+    private static Listing listForUser(Invocation call, String kind, String label, List<String> columns) {
+        Response response = call.request("GET", PercentEncoding.path("users", call.arg(0), kind), null);
+        call.printInfo("Listing " + label + " for user \"" + call.arg(0) + "\" ...");
+        return new Listing(call, columns).addAll(response.bodyOrThrow(UserVerbs.noSuchUser(call.arg(0))));
     }
 }

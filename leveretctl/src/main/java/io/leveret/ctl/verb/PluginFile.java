@@ -24,29 +24,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param path the {@code enabled_plugins} file, or null if the node does not read one
  * @param listed the plugins listed in that file
- * @param enabledByEnvironment the optional plugins enabled by environment variables instead of the file
- * @param disabledByEnvironment the plugins disabled by environment variables, regardless of the file
+ * @param enabledByEnv the optional plugins enabled by environment variables instead of the file
+ * @param disabledByEnv the plugins disabled by environment variables, regardless of the file
  */
-record PluginFile(
-        @Nullable Path path,
-        List<String> listed,
-        List<String> enabledByEnvironment,
-        List<String> disabledByEnvironment) {
+record PluginFile(@Nullable Path path, List<String> listed, List<String> enabledByEnv, List<String> disabledByEnv) {
 
     /** Contents of a new file. Without these, the node would warn about ports of unlisted plugins. */
     private static final List<String> DEFAULT_PLUGINS = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
-    static PluginFile of(Invocation invocation) {
-        String pathOption = invocation.option("enabled-plugins-file");
-        Path path = pathOption == null ? EnabledPlugins.file(invocation.environment()) : Path.of(pathOption);
+    static PluginFile of(Invocation call) {
+        String pathOption = call.option("enabled-plugins-file");
+        Path path = pathOption == null ? EnabledPlugins.file(call.env()) : Path.of(pathOption);
         try {
             List<String> listed = path == null || !Files.exists(path) ? DEFAULT_PLUGINS : EnabledPlugins.read(path);
-            List<String> enabledByEnvironment = new ArrayList<>(Plugins.optionalIn(invocation.environment()));
-            enabledByEnvironment.removeAll(Plugins.optionalAmong(listed));
+            List<String> enabledByEnv = new ArrayList<>(Plugins.optionalIn(call.env()));
+            enabledByEnv.removeAll(Plugins.optionalAmong(listed));
             List<String> disabled = Plugins.OPTIONAL.keySet().stream()
-                    .filter(each -> "false".equals(invocation.environment().get(Plugins.OPTIONAL.get(each))))
+                    .filter(plugin -> "false".equals(call.env().get(Plugins.OPTIONAL.get(plugin))))
                     .toList();
-            return new PluginFile(path, listed, enabledByEnvironment, disabled);
+            return new PluginFile(path, listed, enabledByEnv, disabled);
         } catch (InvalidSettingsException e) {
             throw CtlException.error(CtlException.DATA_ERROR, String.valueOf(e.getMessage()));
         }
@@ -54,55 +50,57 @@ record PluginFile(
 
     /** Returns the optional plugins that will be enabled after the node's next start. */
     List<String> enabled() {
-        Set<String> all = new TreeSet<>(enabledByEnvironment);
+        Set<String> all = new TreeSet<>(enabledByEnv);
         all.addAll(Plugins.optionalAmong(listed));
-        all.removeAll(disabledByEnvironment);
+        all.removeAll(disabledByEnv);
         return List.copyOf(all);
     }
 
     /** Applies the changes, writing the file if needed. As in RabbitMQ, removing STOMP removes Web STOMP. */
     PluginFile change(List<String> toAdd, List<String> toRemove) {
-        for (String each : toAdd) {
-            if (disabledByEnvironment.contains(each)) {
+        for (String plugin : toAdd) {
+            if (disabledByEnv.contains(plugin)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
-                        Plugins.OPTIONAL.get(each) + "=false keeps " + each
+                        Plugins.OPTIONAL.get(plugin) + "=false keeps " + plugin
                                 + " off. Change that variable, and restart the node.");
             }
         }
-        for (String each : toRemove) {
-            if (enabledByEnvironment.contains(each)) {
+        for (String plugin : toRemove) {
+            if (enabledByEnv.contains(plugin)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
-                        each + " is enabled by " + Plugins.OPTIONAL.get(each)
+                        plugin + " is enabled by " + Plugins.OPTIONAL.get(plugin)
                                 + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
             }
         }
         List<String> updated = new ArrayList<>(listed);
-        updated.removeIf(each -> Plugins.optionalAmong(List.of(each)).stream().anyMatch(toRemove::contains));
+        updated.removeIf(
+                plugin -> Plugins.optionalAmong(List.of(plugin)).stream().anyMatch(toRemove::contains));
         toAdd.stream()
-                .filter(each -> !updated.contains(each) && !enabledByEnvironment.contains(each))
+                .filter(plugin -> !updated.contains(plugin) && !enabledByEnv.contains(plugin))
                 .forEach(updated::add);
         if (!updated.equals(listed)) {
             write(updated);
         }
-        return new PluginFile(path, updated, enabledByEnvironment, disabledByEnvironment);
+        return new PluginFile(path, updated, enabledByEnv, disabledByEnv);
     }
 
     /** Fails if a variable still enables a removed plugin. Rereads the settings, as the file masked the variable. */
-    void checkRemovedPluginsDisabled(PluginFile before, Invocation invocation) {
+    void checkRemovedPluginsDisabled(PluginFile before, Invocation call) {
         List<String> removed = new ArrayList<>(before.enabled());
         removed.removeAll(enabled());
         if (path == null || removed.isEmpty()) {
             return;
         }
-        Map<String, String> environment = new HashMap<>(invocation.rawEnvironment());
-        environment.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
-        for (String each : Plugins.optionalIn(RabbitMqSettings.readUsable(environment, RabbitMqSettings.hostName()))) {
-            if (removed.contains(each)) {
+        Map<String, String> env = new HashMap<>(call.rawEnv());
+        env.put("RABBITMQ_ENABLED_PLUGINS_FILE", path.toString());
+        for (String plugin : Plugins.optionalIn(RabbitMqSettings.readUsable(env, RabbitMqSettings.hostName()))) {
+            if (removed.contains(plugin)) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
-                        each + " was removed from " + path + ", but is still enabled by " + Plugins.OPTIONAL.get(each)
+                        plugin + " was removed from " + path + ", but is still enabled by "
+                                + Plugins.OPTIONAL.get(plugin)
                                 + " or RABBITMQ_PLUGINS. Change that variable, and restart the node.");
             }
         }

@@ -59,25 +59,25 @@ final class PluginVerbs {
                 multiPluginVerb("is_enabled", "Health check that these plugins are enabled", 1, PluginVerbs::check));
     }
 
-    private static Verb multiPluginVerb(String name, String summary, int minArguments, Verb.Action action) {
+    private static Verb multiPluginVerb(String name, String summary, int minArgs, Verb.Action action) {
         return Verb.of(name, Group.PLUGINS, summary, action)
-                .withArguments("<plugin> [<plugin> ...]", minArguments, Verb.ANY_NUMBER)
+                .withArguments("<plugin> [<plugin> ...]", minArgs, Verb.ANY_NUMBER)
                 .withOptions(
                         Option.flag("--online", "Fails unless the node is running"),
                         Option.flag("--offline", "Asks no node"),
                         Option.flag("--all", "Stands for all plugins"));
     }
 
-    private static void list(Invocation invocation) {
-        String pattern = invocation.arguments().isEmpty() ? ".*" : invocation.argument(0);
-        List<String> enabled = Plugins.with(PluginFile.of(invocation).enabled());
-        List<String> running = fetchRunningPlugins(invocation);
-        List<String> names = (invocation.has("enabled") || invocation.has("implicitly-enabled") ? enabled : SUPPORTED)
+    private static void list(Invocation call) {
+        String pattern = call.args().isEmpty() ? ".*" : call.arg(0);
+        List<String> enabled = Plugins.with(PluginFile.of(call).enabled());
+        List<String> running = fetchRunning(call);
+        List<String> names = (call.has("enabled") || call.has("implicitly-enabled") ? enabled : SUPPORTED)
                 .stream().filter(name -> matchesPattern(name, pattern)).toList();
-        invocation.printInfo("Listing plugins with pattern \"" + pattern + "\" ...");
-        if (invocation.isJson()) {
+        call.printInfo("Listing plugins with pattern \"" + pattern + "\" ...");
+        if (call.isJson()) {
             var json = ValueFormatter.newObject();
-            json.put("format", invocation.has("minimal") ? "minimal" : "normal");
+            json.put("format", call.has("minimal") ? "minimal" : "normal");
             var plugins = json.putArray("plugins");
             for (String name : names) {
                 ObjectNode plugin = plugins.addObject();
@@ -86,35 +86,34 @@ final class PluginVerbs {
                 plugin.put("running_version", running.contains(name) ? RabbitMq.VERSION : null);
                 plugin.put("version", RabbitMq.VERSION);
             }
-            invocation.print(json.put("status", running.isEmpty() ? "node_down" : "running"));
+            call.print(json.put("status", running.isEmpty() ? "node_down" : "running"));
             return;
         }
-        if (invocation.has("minimal")) {
-            names.forEach(invocation::print);
+        if (call.has("minimal")) {
+            names.forEach(call::print);
             return;
         }
-        invocation.printInfo(" Configured: E = explicitly enabled; e = implicitly enabled");
-        invocation.printInfo(" | Status: "
+        call.printInfo(" Configured: E = explicitly enabled; e = implicitly enabled");
+        call.printInfo(" | Status: "
                 + (running.isEmpty()
-                        ? "[failed to contact " + invocation.node() + " - status not shown]"
-                        : "* = running on " + invocation.node()));
-        invocation.printInfo(" |/");
+                        ? "[failed to contact " + call.node() + " - status not shown]"
+                        : "* = running on " + call.node()));
+        call.printInfo(" |/");
         int width = names.stream().mapToInt(String::length).max().orElse(0);
         for (String name : names) {
             String state = "[" + (enabled.contains(name) ? "E" : " ") + (running.contains(name) ? "*" : " ") + "] ";
-            invocation.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
+            call.print(state + name + " ".repeat(width - name.length() + 1) + RabbitMq.VERSION);
         }
     }
 
     /** Returns the node's plugins, or none if it cannot be queried, as during an image build (no node, no secret). */
-    private static List<String> fetchRunningPlugins(Invocation invocation) {
+    private static List<String> fetchRunning(Invocation call) {
         try {
-            invocation.client().get("/node");
-            JsonNode node = invocation
-                    .request("GET", PercentEncoding.path("nodes", invocation.node()), null)
+            call.client().get("/node");
+            JsonNode node = call.request("GET", PercentEncoding.path("nodes", call.node()), null)
                     .body();
             return Plugins.with(node.path("enabled_plugins").values().stream()
-                    .map(element -> element.asString(""))
+                    .map(plugin -> plugin.asString(""))
                     .filter(OPTIONAL::contains)
                     .toList());
         } catch (NodeUnreachableException | CtlException e) {
@@ -122,135 +121,128 @@ final class PluginVerbs {
         }
     }
 
-    private static void printDirectories(Invocation invocation) {
-        Path path = PluginFile.of(invocation).path();
+    private static void printDirectories(Invocation call) {
+        Path path = PluginFile.of(call).path();
         String file = path == null ? null : path.toString();
-        if (invocation.isJson()) {
-            invocation.print(ValueFormatter.newObject()
+        if (call.isJson()) {
+            call.print(ValueFormatter.newObject()
                     .putNull("plugins_dir")
                     .putNull("plugins_expand_dir")
                     .put("enabled_plugins_file", file));
             return;
         }
-        invocation.printInfo("Listing plugin directories used by node " + invocation.node());
-        invocation.print("Plugin archives directory: (none)");
-        invocation.print("Plugin expansion directory: (none)");
-        invocation.print("Enabled plugins file: " + (file == null ? "(none)" : file));
-        invocation.printInfo("The plugins are part of Leveret. All but those for STOMP are always enabled.");
+        call.printInfo("Listing plugin directories used by node " + call.node());
+        call.print("Plugin archives directory: (none)");
+        call.print("Plugin expansion directory: (none)");
+        call.print("Enabled plugins file: " + (file == null ? "(none)" : file));
+        call.printInfo("The plugins are part of Leveret. All but those for STOMP are always enabled.");
     }
 
     private static boolean matchesPattern(String name, String pattern) {
         return new NamePattern("'" + pattern + "'", pattern).test(name);
     }
 
-    private static void enable(Invocation invocation) {
-        change(invocation, pluginsToEnable(invocation), List.of());
+    private static void enable(Invocation call) {
+        change(call, pluginsToEnable(call), List.of());
     }
 
-    private static void set(Invocation invocation) {
-        List<String> requested = pluginsToEnable(invocation);
+    private static void set(Invocation call) {
+        List<String> requested = pluginsToEnable(call);
         List<String> others = new ArrayList<>(OPTIONAL);
         others.removeAll(Plugins.optionalAmong(requested));
-        change(invocation, requested, others);
+        change(call, requested, others);
     }
 
     /** Validates the arguments and returns the optional plugins among them. */
-    private static List<String> pluginsToEnable(Invocation invocation) {
-        printHeader(invocation, "Enabling");
-        String missing = invocation.arguments().stream()
+    private static List<String> pluginsToEnable(Invocation call) {
+        printHeader(call, "Enabling");
+        String missing = call.args().stream()
                 .filter(name -> !SUPPORTED.contains(name))
                 .map(name -> ":" + name)
                 .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
             throw CtlException.error(
                     CtlException.SOFTWARE,
-                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '"
-                            + invocation.program() + " list' shows what it has.");
+                    "{:plugins_not_found, [" + missing + "]}\nLeveret does not support this plugin. '" + call.program()
+                            + " list' shows what it has.");
         }
-        boolean enablesAll = invocation.has("all") && PluginFile.of(invocation).path() != null;
+        boolean enablesAll = call.has("all") && PluginFile.of(call).path() != null;
         return enablesAll
                 ? OPTIONAL
-                : invocation.arguments().stream().filter(OPTIONAL::contains).toList();
+                : call.args().stream().filter(OPTIONAL::contains).toList();
     }
 
-    private static void disable(Invocation invocation) {
-        printHeader(invocation, "Disabling");
-        List<String> builtIn = invocation.has("all")
+    private static void disable(Invocation call) {
+        printHeader(call, "Disabling");
+        List<String> builtIn = call.has("all")
                 ? Plugins.BUILT_IN
-                : invocation.arguments().stream()
-                        .filter(Plugins.BUILT_IN::contains)
-                        .toList();
+                : call.args().stream().filter(Plugins.BUILT_IN::contains).toList();
         if (!builtIn.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "These plugins are part of Leveret and cannot be disabled: " + String.join(", ", builtIn));
         }
-        change(
-                invocation,
-                List.of(),
-                invocation.arguments().stream().filter(OPTIONAL::contains).toList());
+        change(call, List.of(), call.args().stream().filter(OPTIONAL::contains).toList());
     }
 
-    private static void printHeader(Invocation invocation, String progressVerb) {
+    private static void printHeader(Invocation call, String progressVerb) {
         // Dockerfiles and installers enable plugins before any node runs.
-        if (invocation.has("online")) {
-            invocation.client().get("/node");
+        if (call.has("online")) {
+            call.client().get("/node");
         }
-        invocation.printInfo(progressVerb + " plugins on node " + invocation.node() + ":");
-        invocation.arguments().forEach(invocation::printInfo);
+        call.printInfo(progressVerb + " plugins on node " + call.node() + ":");
+        call.args().forEach(call::printInfo);
     }
 
-    private static void change(Invocation invocation, List<String> toAdd, List<String> toRemove) {
-        PluginFile before = PluginFile.of(invocation);
+    private static void change(Invocation call, List<String> toAdd, List<String> toRemove) {
+        PluginFile before = PluginFile.of(call);
         PluginFile after = before.change(toAdd, toRemove);
-        after.checkRemovedPluginsDisabled(before, invocation);
+        after.checkRemovedPluginsDisabled(before, call);
         List<String> enabled = Plugins.with(after.enabled());
         boolean isChanged = !after.enabled().equals(before.enabled());
-        List<String> running = invocation.has("offline") || (toAdd.isEmpty() && !isChanged)
-                ? List.of()
-                : fetchRunningPlugins(invocation);
+        List<String> running = call.has("offline") || (toAdd.isEmpty() && !isChanged) ? List.of() : fetchRunning(call);
         boolean needsRestart = !running.isEmpty() && !running.equals(enabled);
         if (needsRestart) {
-            invocation.warn("Restart the process of " + invocation.node() + " to apply " + after.path()
+            call.warn("Restart the process of " + call.node() + " to apply " + after.path()
                     + ". Until then its ports stay as they are.");
         }
-        if (invocation.isJson()) {
+        if (call.isJson()) {
             var json = ValueFormatter.newObject().put("mode", isChanged || needsRestart ? "offline" : "online");
             json.set("set", ValueFormatter.toNode(enabled));
             json.putArray("started");
             json.putArray("stopped");
-            invocation.print(json);
+            call.print(json);
             return;
         }
-        invocation.printInfo("The following plugins have been configured:");
-        enabled.forEach(name -> invocation.printInfo("  " + name));
-        invocation.printInfo("Applying plugin configuration to " + invocation.node() + "...");
-        invocation.printInfo(
+        call.printInfo("The following plugins have been configured:");
+        enabled.forEach(name -> call.printInfo("  " + name));
+        call.printInfo("Applying plugin configuration to " + call.node() + "...");
+        call.printInfo(
                 isChanged
                         ? "Offline change; changes will take effect at broker restart."
                         : "Plugin configuration unchanged.");
     }
 
-    private static void check(Invocation invocation) {
-        if (!invocation.has("offline")) {
-            invocation.client().get("/node");
+    private static void check(Invocation call) {
+        if (!call.has("offline")) {
+            call.client().get("/node");
         }
-        List<String> requested = invocation.arguments();
-        invocation.printInfo("Asking node " + invocation.node() + " if " + subjectPhrase(requested) + " enabled...");
-        boolean queriesNode = !invocation.has("offline") && requested.stream().anyMatch(OPTIONAL::contains);
+        List<String> requested = call.args();
+        call.printInfo("Asking node " + call.node() + " if " + subjectPhrase(requested) + " enabled...");
+        boolean queriesNode = !call.has("offline") && requested.stream().anyMatch(OPTIONAL::contains);
         List<String> enabled = queriesNode
-                ? fetchRunningPlugins(invocation)
-                : Plugins.with(PluginFile.of(invocation).enabled());
+                ? fetchRunning(call)
+                : Plugins.with(PluginFile.of(call).enabled());
         List<String> missing =
                 requested.stream().filter(name -> !enabled.contains(name)).toList();
         if (!missing.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    capitalize(subjectPhrase(missing)) + " not enabled on node " + invocation.node()
+                    capitalize(subjectPhrase(missing)) + " not enabled on node " + call.node()
                             + ". Enabled plugins and dependencies: " + String.join(", ", enabled));
         }
-        String message = capitalize(subjectPhrase(requested)) + " enabled on node " + invocation.node();
-        invocation.printResult(
+        String message = capitalize(subjectPhrase(requested)) + " enabled on node " + call.node();
+        call.printResult(
                 message, ValueFormatter.newObject().put("message", message).put("result", "ok"));
     }
 

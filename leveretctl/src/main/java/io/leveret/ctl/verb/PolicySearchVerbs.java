@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -30,12 +30,12 @@ final class PolicySearchVerbs {
                         "list_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the policies with ha-mode, in all virtual hosts",
-                        invocation -> list(invocation, "policies")),
+                        call -> list(call, "policies")),
                 Verb.of(
                         "list_operator_policies_with_classic_queue_mirroring",
                         Group.POLICIES,
                         "Lists the operator policies with ha-mode, in all virtual hosts",
-                        invocation -> list(invocation, "operator-policies")),
+                        call -> list(call, "operator-policies")),
                 Verb.of(
                         "check_if_cluster_has_classic_queue_mirroring_policy",
                         Group.MONITORING,
@@ -53,33 +53,32 @@ final class PolicySearchVerbs {
                                         "--object-type", "<queue | exchange>", "The kind of object (default: queue)")));
     }
 
-    private static List<JsonNode> fetchMirroringPolicies(Invocation invocation, String kind) {
-        return invocation.client().get("/" + kind).values().stream()
+    private static List<JsonNode> fetchMirroringPolicies(Invocation call, String kind) {
+        return call.client().get("/" + kind).values().stream()
                 .filter(policy -> policy.path("definition").has(PolicyKeys.HA_MODE))
                 .toList();
     }
 
-    private static void list(Invocation invocation, String kind) {
-        List<JsonNode> policies = fetchMirroringPolicies(invocation, kind);
-        invocation.printInfo("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
-        PolicyVerbs.print(invocation, policies);
+    private static void list(Invocation call, String kind) {
+        List<JsonNode> policies = fetchMirroringPolicies(call, kind);
+        call.printInfo("Listing " + kind.replace('-', ' ') + " with classic queue mirroring ...");
+        PolicyVerbs.print(call, policies);
     }
 
-    private static void check(Invocation invocation) {
-        List<JsonNode> policies = fetchMirroringPolicies(invocation, "policies");
-        List<JsonNode> operatorPolicies = fetchMirroringPolicies(invocation, "operator-policies");
-        invocation.printInfo("Checking if cluster has any classic queue mirroring policy ...");
+    private static void check(Invocation call) {
+        List<JsonNode> policies = fetchMirroringPolicies(call, "policies");
+        List<JsonNode> operatorPolicies = fetchMirroringPolicies(call, "operator-policies");
+        call.printInfo("Checking if cluster has any classic queue mirroring policy ...");
         if (policies.isEmpty() && operatorPolicies.isEmpty()) {
-            invocation.printResult(
-                    "Cluster reported no policies that enable classic queue mirroring",
-                    HealthVerbs.okResult(invocation));
+            call.printResult(
+                    "Cluster reported no policies that enable classic queue mirroring", HealthVerbs.okResult(call));
             return;
         }
         ObjectNode findings =
                 ValueFormatter.newObject().put("message", "Cluster reported policies enabling classic queue mirroring");
         findings.putArray("policies").addAll(policies);
         findings.putArray("operator_policies").addAll(operatorPolicies);
-        throw invocation.checkFailure(
+        throw call.checkFailure(
                 Stream.concat(
                                 describePolicies("Policy", policies),
                                 describePolicies("Operator policy", operatorPolicies))
@@ -89,40 +88,37 @@ final class PolicySearchVerbs {
 
     private static Stream<String> describePolicies(String kind, List<JsonNode> policies) {
         return policies.stream()
-                .map(element -> kind + " " + element.path("name").asString("") + " enables classic queue mirroring");
+                .map(policy -> kind + " " + policy.path("name").asString("") + " enables classic queue mirroring");
     }
 
-    private static void listMatching(Invocation invocation) {
-        String type = invocation.options().getOrDefault("object-type", "queue");
+    private static void listMatching(Invocation call) {
+        String type = call.options().getOrDefault("object-type", "queue");
         if (!type.equals("queue") && !type.equals("exchange")) {
             throw UsageException.badArgument("--object-type must be queue or exchange");
         }
-        String name = invocation.argument(0);
-        NodeResponse response =
-                invocation.request("GET", PercentEncoding.path(type + "s", invocation.vhost(), name), null);
-        invocation.printInfo(
-                "Listing policies that match " + type + " '" + name + "' in vhost '" + invocation.vhost() + "' ...");
+        String name = call.arg(0);
+        Response response = call.request("GET", PercentEncoding.path(type + "s", call.vhost(), name), null);
+        call.printInfo("Listing policies that match " + type + " '" + name + "' in vhost '" + call.vhost() + "' ...");
         JsonNode object = response.bodyOrThrow(
                 new CtlException(CtlException.DATA_ERROR, "Object (queue, stream, exchange, etc) was not found"));
         Predicate<ApplyTo> appliesToObject = type.equals("exchange")
                 ? ApplyTo::coversExchanges
                 : QueueType.of(object.path("type").asString(""))::isCoveredBy;
-        List<JsonNode> policies =
-                invocation.client().get(PercentEncoding.path("policies", invocation.vhost())).values().stream()
-                        .filter(element -> ApplyTo.of(element.path("apply-to").asString(""))
-                                .filter(appliesToObject)
-                                .isPresent())
-                        .filter(element -> new NamePattern(
-                                        "the pattern of " + element.path("name"),
-                                        element.path("pattern").asString(""))
-                                .test(name))
-                        .sorted(PolicyVerbs.BY_PRIORITY.reversed())
-                        .toList();
-        if (invocation.isJson()) {
-            invocation.print(HealthVerbs.okResult(invocation)
-                    .set("policies", ValueFormatter.NODE_FACTORY.arrayNode().addAll(policies)));
+        List<JsonNode> policies = call.client().get(PercentEncoding.path("policies", call.vhost())).values().stream()
+                .filter(policy -> ApplyTo.of(policy.path("apply-to").asString(""))
+                        .filter(appliesToObject)
+                        .isPresent())
+                .filter(policy -> new NamePattern(
+                                "the pattern of " + policy.path("name"),
+                                policy.path("pattern").asString(""))
+                        .test(name))
+                .sorted(PolicyVerbs.BY_PRIORITY.reversed())
+                .toList();
+        if (call.isJson()) {
+            call.print(HealthVerbs.okResult(call)
+                    .set("policies", ValueFormatter.NODES.arrayNode().addAll(policies)));
         } else {
-            PolicyVerbs.print(invocation, policies);
+            PolicyVerbs.print(call, policies);
         }
     }
 }

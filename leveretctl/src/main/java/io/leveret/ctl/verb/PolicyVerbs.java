@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -47,109 +47,108 @@ final class PolicyVerbs {
                                 "clear_operator_policy",
                                 Group.POLICIES,
                                 "Clears an operator policy",
-                                invocation -> clear(invocation, "operator-policies", "operator policy"))
+                                call -> clear(call, "operator-policies", "operator policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "clear_policy",
                                 Group.POLICIES,
                                 "Clears (removes) a policy",
-                                invocation -> clear(invocation, "policies", "policy"))
+                                call -> clear(call, "policies", "policy"))
                         .withArguments("<name>")
                         .withOptions(Option.VHOST, DRY_RUN),
                 Verb.of(
                                 "list_operator_policies",
                                 Group.POLICIES,
                                 "Lists operator policy overrides for a virtual host",
-                                invocation -> list(invocation, "operator-policies", "operator policy overrides"))
+                                call -> list(call, "operator-policies", "operator policy overrides"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "list_policies",
                                 Group.POLICIES,
                                 "Lists all policies in a virtual host",
-                                invocation -> list(invocation, "policies", "policies"))
+                                call -> list(call, "policies", "policies"))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "set_operator_policy",
                                 Group.POLICIES,
                                 "Sets an operator policy that overrides a subset of arguments in user policies",
-                                invocation -> set(invocation, "operator-policies", "operator policy override"))
+                                call -> set(call, "operator-policies", "operator policy override"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN),
                 Verb.of(
                                 "set_policy",
                                 Group.POLICIES,
                                 "Sets or updates a policy",
-                                invocation -> set(invocation, "policies", "policy"))
+                                call -> set(call, "policies", "policy"))
                         .withArguments("<name> <pattern> <definition>")
                         .withOptions(Option.VHOST, PRIORITY, APPLY_TO, DRY_RUN));
     }
 
-    private static void set(Invocation invocation, String kind, String label) {
-        String priority = invocation.options().getOrDefault("priority", "0");
-        String definition = invocation.argument(2);
-        invocation.client().get("/node");
-        if (!invocation.has("dry-run")) {
-            invocation.printInfo("Setting " + label + " \"" + invocation.argument(0) + "\" for pattern \""
-                    + invocation.argument(1) + "\" to \"" + definition + "\" with priority \"" + priority
-                    + "\" for vhost \"" + invocation.vhost() + "\" ...");
+    private static void set(Invocation call, String kind, String label) {
+        String priority = call.options().getOrDefault("priority", "0");
+        String definition = call.arg(2);
+        call.client().get("/node");
+        if (!call.has("dry-run")) {
+            call.printInfo("Setting " + label + " \"" + call.arg(0) + "\" for pattern \""
+                    + call.arg(1) + "\" to \"" + definition + "\" with priority \"" + priority
+                    + "\" for vhost \"" + call.vhost() + "\" ...");
         }
         ObjectNode body = ValueFormatter.newObject();
-        body.put("pattern", invocation.argument(1));
+        body.put("pattern", call.arg(1));
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
-        body.put("apply-to", invocation.options().getOrDefault("apply-to", "all"));
-        NodeResponse preview = requestPreview(
-                invocation,
+        body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
+        Response preview = requestPreview(
+                call,
                 "POST",
                 PercentEncoding.path(kind, "preview"),
-                body.deepCopy().put("vhost", invocation.vhost()).put("name", invocation.argument(0)));
-        NodeResponse response = invocation.has("dry-run")
+                body.deepCopy().put("vhost", call.vhost()).put("name", call.arg(0)));
+        Response response = call.has("dry-run")
                 ? Objects.requireNonNull(preview)
-                : invocation.request(
-                        "PUT", PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0)), body);
+                : call.request("PUT", PercentEncoding.path(kind, call.vhost(), call.arg(0)), body);
         if (response.isMissing()) {
-            throw CtlException.noVhost(invocation.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
-        printResult(invocation, response, preview);
-        warnAboutUnknownNodes(invocation, body.path("definition").path(PolicyKeys.HA_PARAMS));
+        printResult(call, response, preview);
+        warnAboutUnknownNodes(call, body.path("definition").path(PolicyKeys.HA_PARAMS));
     }
 
     /** Requests a preview from all nodes. Returns null on timeout, so that a hung node cannot block a change. */
-    private static @Nullable NodeResponse requestPreview(
-            Invocation invocation, String method, String path, @Nullable JsonNode body) {
+    private static @Nullable Response requestPreview(
+            Invocation call, String method, String path, @Nullable JsonNode body) {
         try {
-            return invocation.request(method, path, body);
+            return call.request(method, path, body);
         } catch (CtlException timeout) {
-            if (invocation.has("dry-run")) {
+            if (call.has("dry-run")) {
                 throw timeout;
             }
-            invocation.warn("the effect on mirrors is unknown, because the preview timed out.");
+            call.warn("the effect on mirrors is unknown, because the preview timed out.");
             return null;
         }
     }
 
-    private static void warnAboutUnknownNodes(Invocation invocation, JsonNode policyNodes) {
-        if (!policyNodes.isArray() || !invocation.isVerbose() || invocation.has("dry-run")) {
+    private static void warnAboutUnknownNodes(Invocation call, JsonNode policyNodes) {
+        if (!policyNodes.isArray() || !call.isVerbose() || call.has("dry-run")) {
             return;
         }
-        List<String> members = invocation.client().get("/nodes").values().stream()
-                .map(element -> element.path("name").asString())
+        List<String> members = call.client().get("/nodes").values().stream()
+                .map(node -> node.path("name").asString())
                 .toList();
         policyNodes.values().stream()
                 .map(JsonNode::asString)
-                .filter(each -> !members.contains(each))
-                .forEach(each -> invocation.printInfo(
-                        "Warning: this cluster has no node " + each + ". It has " + String.join(", ", members)));
+                .filter(name -> !members.contains(name))
+                .forEach(name -> call.printInfo(
+                        "Warning: this cluster has no node " + name + ". It has " + String.join(", ", members)));
     }
 
-    private static void printResult(Invocation invocation, NodeResponse response, @Nullable NodeResponse preview) {
+    private static void printResult(Invocation call, Response response, @Nullable Response preview) {
         JsonNode result = ControlClient.requireOk(response).body();
-        if (invocation.has("dry-run")) {
-            invocation.printInfo("Dry run: nothing was changed.");
-            invocation.printResult(PolicyPreviewFormatter.format(result), result);
+        if (call.has("dry-run")) {
+            call.printInfo("Dry run: nothing was changed.");
+            call.printResult(PolicyPreviewFormatter.format(result), result);
         } else if (preview != null) {
-            PolicyPreviewFormatter.warnings(preview.body()).forEach(invocation::warn);
+            PolicyPreviewFormatter.warnings(preview.body()).forEach(call::warn);
         }
     }
 
@@ -162,36 +161,35 @@ final class PolicyVerbs {
         }
     }
 
-    private static void clear(Invocation invocation, String kind, String label) {
-        invocation.client().get("/node");
-        String path = PercentEncoding.path(kind, invocation.vhost(), invocation.argument(0));
-        NodeResponse preview = requestPreview(invocation, "GET", path + "/deletion", null);
-        NodeResponse response;
-        if (invocation.has("dry-run")) {
+    private static void clear(Invocation call, String kind, String label) {
+        call.client().get("/node");
+        String path = PercentEncoding.path(kind, call.vhost(), call.arg(0));
+        Response preview = requestPreview(call, "GET", path + "/deletion", null);
+        Response response;
+        if (call.has("dry-run")) {
             response = Objects.requireNonNull(preview);
         } else {
-            invocation.printInfo("Clearing " + label + " \"" + invocation.argument(0) + "\" on vhost \""
-                    + invocation.vhost() + "\" ...");
-            response = invocation.request("DELETE", path, null);
+            call.printInfo("Clearing " + label + " \"" + call.arg(0) + "\" on vhost \"" + call.vhost() + "\" ...");
+            response = call.request("DELETE", path, null);
         }
         if (response.isMissing()) {
             throw CtlException.error(CtlException.UNAVAILABLE, "Parameter does not exist");
         }
-        printResult(invocation, response, preview);
+        printResult(call, response, preview);
     }
 
-    private static void list(Invocation invocation, String kind, String label) {
-        NodeResponse response = invocation.request("GET", PercentEncoding.path(kind, invocation.vhost()), null);
-        invocation.printInfo("Listing " + label + " for vhost \"" + invocation.vhost() + "\" ...");
+    private static void list(Invocation call, String kind, String label) {
+        Response response = call.request("GET", PercentEncoding.path(kind, call.vhost()), null);
+        call.printInfo("Listing " + label + " for vhost \"" + call.vhost() + "\" ...");
         print(
-                invocation,
-                response.bodyOrThrow(CtlException.noVhost(invocation.vhost())).values().stream()
+                call,
+                response.bodyOrThrow(CtlException.noVhost(call.vhost())).values().stream()
                         .sorted(BY_PRIORITY)
                         .toList());
     }
 
-    static void print(Invocation invocation, List<JsonNode> policies) {
-        Listing listing = new Listing(invocation, COLUMNS);
+    static void print(Invocation call, List<JsonNode> policies) {
+        Listing listing = new Listing(call, COLUMNS);
         policies.forEach(policy -> {
             Map<String, JsonNode> row = new HashMap<>();
             COLUMNS.forEach(column -> row.put(column, policy.path(column)));

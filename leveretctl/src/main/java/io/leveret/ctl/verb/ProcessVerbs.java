@@ -35,7 +35,7 @@ final class ProcessVerbs {
                                 "shutdown",
                                 Group.NODES,
                                 "Stops the process of a node on this machine, and waits until it has exited",
-                                invocation -> stop(invocation, !invocation.has("no-wait")))
+                                call -> stop(call, !call.has("no-wait")))
                         .withOptions(
                                 Option.flag("--wait", "Waits until the process has exited (default)"),
                                 Option.flag("--no-wait", "Returns without waiting")),
@@ -56,53 +56,52 @@ final class ProcessVerbs {
                                 .withAlias("-P")));
     }
 
-    private static void stop(Invocation invocation) {
+    private static void stop(Invocation call) {
         try {
-            stop(invocation, !invocation.arguments().isEmpty());
+            stop(call, !call.args().isEmpty());
         } catch (NodeUnreachableException e) {
-            if (!invocation.has("idempotent")) {
+            if (!call.has("idempotent")) {
                 throw e;
             }
-            invocation.print("Node " + invocation.node() + " is no longer running");
+            call.print("Node " + call.node() + " is no longer running");
         }
     }
 
-    private static void stop(Invocation invocation, boolean waitForExit) {
-        ProcessHandle process = findNodeProcess(invocation);
-        invocation.printInfo("Stopping and halting node " + invocation.node() + " ...");
+    private static void stop(Invocation call, boolean waitForExit) {
+        ProcessHandle process = findNodeProcess(call);
+        call.printInfo("Stopping and halting node " + call.node() + " ...");
         process.destroy();
-        if (waitForExit && !Await.until(Await.timeoutSeconds(invocation, AWAIT_SECONDS), () -> !process.isAlive())) {
+        if (waitForExit && !Await.until(Await.timeoutSeconds(call, AWAIT_SECONDS), () -> !process.isAlive())) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
                     Causes.timedOut(
-                            "waiting for process " + process.pid() + " of node " + invocation.node() + " to exit",
-                            Duration.ofSeconds(Await.timeoutSeconds(invocation, AWAIT_SECONDS))));
+                            "waiting for process " + process.pid() + " of node " + call.node() + " to exit",
+                            Duration.ofSeconds(Await.timeoutSeconds(call, AWAIT_SECONDS))));
         }
     }
 
     /** Finds the node's process, using the pid file if given and otherwise the pid that the node reports. */
-    private static ProcessHandle findNodeProcess(Invocation invocation) {
-        String pid = invocation.arguments().isEmpty()
-                ? fetchPid(invocation)
-                : readPidFile(Path.of(invocation.argument(0)))
+    private static ProcessHandle findNodeProcess(Invocation call) {
+        String pid = call.args().isEmpty()
+                ? fetchPid(call)
+                : readPidFile(Path.of(call.arg(0)))
                         .orElseThrow(() -> CtlException.error(
-                                CtlException.UNAVAILABLE, "there is no process id in " + invocation.argument(0)));
+                                CtlException.UNAVAILABLE, "there is no process id in " + call.arg(0)));
         return findProcess(pid)
                 .filter(process -> isNode(process.pid()))
                 .orElseThrow(() -> CtlException.error(
                         CtlException.UNAVAILABLE,
-                        "node " + invocation.node() + " has the process id " + pid
+                        "node " + call.node() + " has the process id " + pid
                                 + ", which is not a node on this machine. Run the command where the node runs."));
     }
 
-    private static String fetchPid(Invocation invocation) {
-        JsonNode runtime = invocation.client().get("/node/runtime");
+    private static String fetchPid(Invocation call) {
+        JsonNode runtime = call.client().get("/node/runtime");
         String host = runtime.path("host").asString("");
         // In containers all nodes have the same pid, so without this check the wrong node would be stopped.
         if (!host.equals(RabbitMqSettings.hostName())) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE,
-                    "node " + invocation.node() + " runs on " + host + ". Run the command there.");
+                    CtlException.UNAVAILABLE, "node " + call.node() + " runs on " + host + ". Run the command there.");
         }
         return runtime.path("pid").asString("");
     }
@@ -127,41 +126,40 @@ final class ProcessVerbs {
         }
     }
 
-    private static void await(Invocation invocation) {
-        String pidOption = invocation.option("pid");
-        if (pidOption == null && invocation.arguments().isEmpty()) {
+    private static void await(Invocation call) {
+        String pidOption = call.option("pid");
+        if (pidOption == null && call.args().isEmpty()) {
             throw new UsageException("Error (argument validation): \"No pid or pidfile specified\"");
         }
-        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
-        String pid = pidOption == null ? awaitPidFile(invocation, seconds) : pidOption;
-        invocation.printInfo("Waiting for node '" + invocation.node() + "' while OS process '" + pid + "' is running");
+        int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
+        String pid = pidOption == null ? awaitPidFile(call, seconds) : pidOption;
+        call.printInfo("Waiting for node '" + call.node() + "' while OS process '" + pid + "' is running");
         boolean isUp = Await.until(seconds, () -> {
             if (findProcess(pid).isEmpty()) {
                 throw CtlException.error(CtlException.UNAVAILABLE, "process_not_running");
             }
-            return invocation.client().isRunning();
+            return call.client().isRunning();
         });
         if (!isUp) {
-            throw timeoutError(invocation, seconds);
+            throw timeoutError(call, seconds);
         }
-        invocation.printInfo("Applications 'rabbit_and_plugins' are running on node '" + invocation.node() + "'");
+        call.printInfo("Applications 'rabbit_and_plugins' are running on node '" + call.node() + "'");
     }
 
-    private static String awaitPidFile(Invocation invocation, int seconds) {
-        Path file = Path.of(invocation.argument(0));
-        invocation.printInfo("Waiting for pid file '" + file + "' to appear");
+    private static String awaitPidFile(Invocation call, int seconds) {
+        Path file = Path.of(call.arg(0));
+        call.printInfo("Waiting for pid file '" + file + "' to appear");
         if (!Await.until(seconds, () -> readPidFile(file).isPresent())) {
-            throw timeoutError(invocation, seconds);
+            throw timeoutError(call, seconds);
         }
         String pid = readPidFile(file).orElse("");
-        invocation.printInfo("pid is " + pid);
+        call.printInfo("pid is " + pid);
         return pid;
     }
 
-    private static CtlException timeoutError(Invocation invocation, int seconds) {
+    private static CtlException timeoutError(Invocation call, int seconds) {
         return new CtlException(
                 CtlException.TIMED_OUT,
-                "Error: operation wait on node " + invocation.node() + " timed out. Timeout value used: "
-                        + seconds * 1000L);
+                "Error: operation wait on node " + call.node() + " timed out. Timeout value used: " + seconds * 1000L);
     }
 }

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Invocation;
@@ -20,26 +20,26 @@ final class QueueOperationWaiter {
     private QueueOperationWaiter() {}
 
     /** Waits until all mirrors are in sync. Fails if none of them is synchronising any more. */
-    static void awaitInSync(Invocation invocation, String path) {
+    static void awaitInSync(Invocation call, String path) {
         long startNanos = System.nanoTime();
         long lastActiveNanos = startNanos;
         while (true) {
-            List<JsonNode> unsynced = Await.retry(
-                    REPORT_SECONDS, () -> fetchUnsyncedReplicas(invocation, path), QueueOperationWaiter::noneRunning);
+            List<JsonNode> unsynced =
+                    Await.retry(REPORT_SECONDS, () -> fetchUnsynced(call, path), QueueOperationWaiter::noneRunning);
             if (unsynced.isEmpty()) {
                 return;
             }
             String states =
-                    unsynced.stream().map(QueueOperationWaiter::describeReplica).collect(Collectors.joining("; "));
-            if (unsynced.stream().anyMatch(element -> element.has("sync"))) {
+                    unsynced.stream().map(QueueOperationWaiter::describe).collect(Collectors.joining("; "));
+            if (unsynced.stream().anyMatch(replica -> replica.has("sync"))) {
                 lastActiveNanos = System.nanoTime();
             }
             if (noneRunning(unsynced) || secondsSince(lastActiveNanos) >= IDLE_SECONDS) {
                 throw CtlException.error(CtlException.UNAVAILABLE, "not all mirrors are synchronised: " + states);
             }
-            List<String> alarms = AlarmVerbs.activeAlarms(invocation);
+            List<String> alarms = AlarmVerbs.activeAlarms(call);
             reportProgress(
-                    invocation,
+                    call,
                     startNanos,
                     alarms.isEmpty()
                             ? states
@@ -48,17 +48,17 @@ final class QueueOperationWaiter {
         }
     }
 
-    private static List<JsonNode> fetchUnsyncedReplicas(Invocation invocation, String path) {
-        return invocation.client().get(path).path("replication").path("replicas").values().stream()
-                .filter(element -> !element.path("in_sync").asBoolean())
+    private static List<JsonNode> fetchUnsynced(Invocation call, String path) {
+        return call.client().get(path).path("replication").path("replicas").values().stream()
+                .filter(replica -> !replica.path("in_sync").asBoolean())
                 .toList();
     }
 
     private static boolean noneRunning(List<JsonNode> unsynced) {
-        return unsynced.stream().noneMatch(element -> element.path("running").asBoolean());
+        return unsynced.stream().noneMatch(replica -> replica.path("running").asBoolean());
     }
 
-    private static String describeReplica(JsonNode replica) {
+    private static String describe(JsonNode replica) {
         JsonNode sync = replica.path("sync");
         return replica.path("node").asString() + " is " + replica.path("state").asString()
                 + (sync.isObject()
@@ -68,16 +68,16 @@ final class QueueOperationWaiter {
     }
 
     /** Starts a rebalance, and waits until its replicas and leaders have moved. */
-    static void rebalance(Invocation invocation, String query) {
-        invocation.call("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null);
+    static void rebalance(Invocation call, String query) {
+        call.call("POST", "/rebalance/queues" + (query.isEmpty() ? "" : "?" + query), null);
         long startNanos = System.nanoTime();
         while (true) {
-            NodeResponse response = Await.retry(
+            Response response = Await.retry(
                     REPORT_SECONDS,
-                    () -> invocation.request("GET", "/rebalance/progress", null),
-                    each -> !each.isOk() || each.body().path("ended").asBoolean());
+                    () -> call.request("GET", "/rebalance/progress", null),
+                    result -> !result.isOk() || result.body().path("ended").asBoolean());
             if (response.isMissing()) {
-                invocation.printInfo(
+                call.printInfo(
                         "The rebalance continues in the background: nodes before 1.0.0 do not report its progress");
                 return;
             }
@@ -89,29 +89,29 @@ final class QueueOperationWaiter {
                             : progress.path("replicas_moved") + " of " + plannedReplicas + " replicas and ")
                     + progress.path("moved") + " of " + progress.path("planned") + " queue leaders";
             if (progress.path("ended").asBoolean()) {
-                progress.path("notes").forEach(note -> invocation.printInfo(note.asString("")));
+                progress.path("notes").forEach(note -> call.printInfo(note.asString("")));
                 if (progress.path("moved").asInt() < progress.path("planned").asInt()
                         || progress.path("replicas_moved").asInt(0) < plannedReplicas) {
                     throw CtlException.error(
                             CtlException.UNAVAILABLE,
                             summary + ". Check that the mirrors are in sync, and run this again");
                 }
-                invocation.printInfo(
+                call.printInfo(
                         progress.path("planned").asInt() + plannedReplicas == 0 ? "No leader needs to move" : summary);
                 return;
             }
-            reportProgress(invocation, startNanos, summary);
+            reportProgress(call, startNanos, summary);
         }
     }
 
-    private static void reportProgress(Invocation invocation, long startNanos, String state) {
-        int seconds = Await.timeoutSeconds(invocation, -1);
+    private static void reportProgress(Invocation call, long startNanos, String state) {
+        int seconds = Await.timeoutSeconds(call, -1);
         if (seconds >= 0 && secondsSince(startNanos) >= seconds) {
             throw new CtlException(
                     CtlException.TIMED_OUT,
                     "Error: timed out after " + seconds + " seconds, and the work continues. " + state);
         }
-        invocation.printInfo(state + " ...");
+        call.printInfo(state + " ...");
     }
 
     private static long secondsSince(long nanos) {

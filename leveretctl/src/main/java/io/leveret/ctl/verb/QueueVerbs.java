@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -79,59 +79,58 @@ final class QueueVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static String path(Invocation invocation, String... segments) {
-        return PercentEncoding.path("queues", invocation.vhost(), invocation.argument(0))
-                + PercentEncoding.path(segments);
+    private static String path(Invocation call, String... segments) {
+        return PercentEncoding.path("queues", call.vhost(), call.arg(0)) + PercentEncoding.path(segments);
     }
 
-    private static String describeQueue(Invocation invocation, String preposition) {
-        return "queue '" + invocation.argument(0) + "' " + preposition + " vhost '" + invocation.vhost() + "'";
+    private static String describeQueue(Invocation call, String preposition) {
+        return "queue '" + call.arg(0) + "' " + preposition + " vhost '" + call.vhost() + "'";
     }
 
-    private static void sync(Invocation invocation) {
-        NodeResponse queue = invocation.request("GET", path(invocation), null);
-        invocation.printInfo("Synchronising " + describeQueue(invocation, "in") + " ...");
+    private static void sync(Invocation call) {
+        Response queue = call.request("GET", path(call), null);
+        call.printInfo("Synchronising " + describeQueue(call, "in") + " ...");
         JsonNode view = ControlClient.requireOk(queue).body();
         if (!view.has("slave_nodes")) {
             throw CtlException.error(CtlException.UNAVAILABLE, "not_mirrored");
         }
-        invocation.call("POST", path(invocation, "actions"), actionBody("sync"));
-        QueueOperationWaiter.awaitInSync(invocation, path(invocation));
+        call.call("POST", path(call, "actions"), actionBody("sync"));
+        QueueOperationWaiter.awaitInSync(call, path(call));
     }
 
-    private static void cancelSync(Invocation invocation) {
-        NodeResponse queue = invocation.request("GET", path(invocation), null);
-        invocation.printInfo("Stopping synchronising " + describeQueue(invocation, "in") + " ...");
+    private static void cancelSync(Invocation call) {
+        Response queue = call.request("GET", path(call), null);
+        call.printInfo("Stopping synchronising " + describeQueue(call, "in") + " ...");
         boolean isSyncing = ControlClient.requireOk(queue).body().path("replication").path("replicas").values().stream()
                 .anyMatch(replica -> replica.has("sync"));
         if (!isSyncing) {
-            invocation.print("not_syncing");
+            call.print("not_syncing");
             return;
         }
-        invocation.call("POST", path(invocation, "actions"), actionBody("cancel_sync"));
+        call.call("POST", path(call, "actions"), actionBody("cancel_sync"));
     }
 
-    private static void trace(Invocation invocation) {
-        invocation.printInfo("Waiting for the next message of " + describeQueue(invocation, "in") + " ...");
-        JsonNode steps = invocation.call("GET", path(invocation, "trace"), null).path("steps");
+    private static void trace(Invocation call) {
+        call.printInfo("Waiting for the next message of " + describeQueue(call, "in") + " ...");
+        JsonNode steps = call.call("GET", path(call, "trace"), null).path("steps");
         if (steps.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "Timed out waiting for a message. Run this while a client publishes to the queue");
         }
-        if (invocation.isJson()) {
-            invocation.print(steps);
+        if (call.isJson()) {
+            call.print(steps);
             return;
         }
-        for (JsonNode element : steps) {
-            JsonNode micros = element.path("micros");
+        for (JsonNode step : steps) {
+            JsonNode micros = step.path("micros");
             String time =
                     micros.isNumber() ? String.format(Locale.ROOT, "%.3f ms", micros.asLong() / 1000.0) : "not yet";
-            invocation.print("%12s  %s  %s"
+            call.print("%12s  %s  %s"
                     .formatted(
                             time,
-                            element.path("node").asString(),
-                            element.path("what").asString()));
+                            step.path("node").asString(),
+                            step.path("what").asString()));
         }
     }
 
@@ -139,42 +138,40 @@ final class QueueVerbs {
         return ValueFormatter.newObject().put("action", name);
     }
 
-    private static void rebalance(Invocation invocation) {
-        invocation.client().get("/node");
-        if (invocation.has("cancel")) {
-            RebalanceRequests.cancel(invocation);
+    private static void rebalance(Invocation call) {
+        call.client().get("/node");
+        if (call.has("cancel")) {
+            RebalanceRequests.cancel(call);
             return;
         }
-        invocation.printInfo(invocation.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
-        if (!invocation.arguments().isEmpty() && !invocation.argument(0).equals("all")) {
-            invocation.printInfo(
-                    "The type '" + invocation.argument(0) + "' has no effect: select queues with --queue-pattern");
+        call.printInfo(call.has("dry-run") ? "Planning a rebalance ..." : "Rebalancing queues ...");
+        if (!call.args().isEmpty() && !call.arg(0).equals("all")) {
+            call.printInfo("The type '" + call.arg(0) + "' has no effect: select queues with --queue-pattern");
         }
         String query = Stream.of("by", "vhost-pattern", "queue-pattern")
-                .filter(invocation::has)
-                .map(name ->
-                        name + "=" + PercentEncoding.encode(invocation.options().getOrDefault(name, "")))
+                .filter(call::has)
+                .map(name -> name + "=" + PercentEncoding.encode(call.options().getOrDefault(name, "")))
                 .collect(Collectors.joining("&"));
-        if (invocation.has("leaders-only")) {
+        if (call.has("leaders-only")) {
             query += (query.isEmpty() ? "" : "&") + "leaders-only=true";
         }
-        if (invocation.has("dry-run")) {
-            RebalanceRequests.preview(invocation, query);
+        if (call.has("dry-run")) {
+            RebalanceRequests.preview(call, query);
         } else {
-            QueueOperationWaiter.rebalance(invocation, query);
+            QueueOperationWaiter.rebalance(call, query);
         }
     }
 
-    private static void delete(Invocation invocation) {
-        NodeResponse queue = invocation.request("GET", path(invocation), null);
-        String condition = (invocation.has("if-empty") ? " if queue is empty" : "")
-                + (invocation.has("if-empty") && invocation.has("if-unused") ? " and" : "")
-                + (invocation.has("if-unused") ? " if queue is unused" : "");
-        invocation.printInfo("Deleting " + describeQueue(invocation, "on") + condition + " ...");
+    private static void delete(Invocation call) {
+        Response queue = call.request("GET", path(call), null);
+        String condition = (call.has("if-empty") ? " if queue is empty" : "")
+                + (call.has("if-empty") && call.has("if-unused") ? " and" : "")
+                + (call.has("if-unused") ? " if queue is unused" : "");
+        call.printInfo("Deleting " + describeQueue(call, "on") + condition + " ...");
         JsonNode readyCount = queue.bodyOrThrow(CtlException.error(CtlException.USAGE, "Queue not found"))
                 .path("messages_ready");
-        String query = "?if-empty=" + invocation.has("if-empty") + "&if-unused=" + invocation.has("if-unused");
-        NodeResponse response = invocation.request("DELETE", path(invocation) + query, null);
+        String query = "?if-empty=" + call.has("if-empty") + "&if-unused=" + call.has("if-unused");
+        Response response = call.request("DELETE", path(call) + query, null);
         if (response.isMissing()) {
             throw CtlException.error(CtlException.USAGE, "Queue not found");
         }
@@ -186,11 +183,11 @@ final class QueueVerbs {
         }
         ControlClient.requireOk(response);
         String count = readyCount.isNumber() ? readyCount.asString() : "an unknown number of";
-        invocation.printOutcome("Queue was successfully deleted with " + count + " ready messages");
+        call.printOutcome("Queue was successfully deleted with " + count + " ready messages");
     }
 
-    private static void purge(Invocation invocation) {
-        invocation.announce("Purging " + describeQueue(invocation, "in") + " ...");
-        invocation.call("DELETE", path(invocation, "contents"), null);
+    private static void purge(Invocation call) {
+        call.announce("Purging " + describeQueue(call, "in") + " ...");
+        call.call("DELETE", path(call, "contents"), null);
     }
 }

@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** RabbitMQ's commands for quorum queues. In Leveret they work for every queue. */
 final class QuorumVerbs {
-    private static final int MAX_PRINTED_PAYLOAD_BYTES = 1_000;
+    private static final int MAX_PRINT_BYTES = 1_000;
 
     private QuorumVerbs() {}
 
@@ -53,72 +53,69 @@ final class QuorumVerbs {
                         .withOptions(Option.VHOST));
     }
 
-    private static JsonNode fetchQueue(Invocation invocation) {
-        return invocation.client().get(PercentEncoding.path("queues", invocation.vhost(), invocation.argument(0)));
+    private static JsonNode fetchQueue(Invocation call) {
+        return call.client().get(PercentEncoding.path("queues", call.vhost(), call.arg(0)));
     }
 
-    private static void status(Invocation invocation) {
-        invocation.printInfo(
-                "Status of quorum queue " + invocation.argument(0) + " on node " + invocation.node() + " ...");
+    private static void status(Invocation call) {
+        call.printInfo("Status of quorum queue " + call.arg(0) + " on node " + call.node() + " ...");
         List<String> columns = new ArrayList<>(List.of("node", "role", "state"));
-        JsonNode replicas = replicas(fetchQueue(invocation));
-        if (invocation.isJson()) {
+        JsonNode replicas = replicas(fetchQueue(call));
+        if (call.isJson()) {
             columns.addAll(List.of("Node Name", "Raft State", "Membership"));
-            for (JsonNode element : replicas) {
+            for (JsonNode replica : replicas) {
                 ControlClient.JSON
-                        .treeToValue(element, ReplicaView.class)
+                        .treeToValue(replica, ReplicaView.class)
                         .asQuorumMember()
-                        .forEach(((ObjectNode) element)::put);
+                        .forEach(((ObjectNode) replica)::put);
             }
         }
-        new Listing(invocation, columns).addAll(replicas).printList();
+        new Listing(call, columns).addAll(replicas).printList();
     }
 
     private static JsonNode replicas(JsonNode queue) {
         return queue.path("replication").path("replicas");
     }
 
-    private static void checkInitialSync(Invocation invocation) {
-        List<JsonNode> laggingQueues = invocation.client().get("/queues?disable_stats=true").values().stream()
+    private static void checkInitialSync(Invocation call) {
+        List<JsonNode> lagging = call.client().get("/queues?disable_stats=true").values().stream()
                 .filter(queue -> QueueType.of(queue.path("type").asString("")).replicatesByMajority())
                 .filter(queue -> replicas(queue).values().stream()
-                        .anyMatch(element -> element.path("node").asString("").equals(invocation.node())
-                                && !element.path("in_sync").asBoolean(false)))
+                        .anyMatch(replica -> replica.path("node").asString("").equals(call.node())
+                                && !replica.path("in_sync").asBoolean(false)))
                 .toList();
-        invocation.printInfo("Checking if node " + invocation.node() + " runs promotable replicas of any queues ...");
-        if (!laggingQueues.isEmpty()) {
-            ObjectNode findings = HealthVerbs.okResult(invocation);
+        call.printInfo("Checking if node " + call.node() + " runs promotable replicas of any queues ...");
+        if (!lagging.isEmpty()) {
+            ObjectNode findings = HealthVerbs.okResult(call);
             ArrayNode queues = findings.putArray("queues");
-            laggingQueues.forEach(queue -> queues.addObject()
+            lagging.forEach(queue -> queues.addObject()
                     .put("name", queue.path("name").asString(""))
                     .put("virtual_host", queue.path("vhost").asString(""))
                     .put("readable_name", HealthVerbs.describeQueue(queue)));
-            throw invocation.checkFailure(
-                    laggingQueues.stream()
-                            .map(queue -> HealthVerbs.describeQueue(queue) + " is not synchronised on node "
-                                    + invocation.node())
+            throw call.checkFailure(
+                    lagging.stream()
+                            .map(queue ->
+                                    HealthVerbs.describeQueue(queue) + " is not synchronised on node " + call.node())
                             .collect(Collectors.joining("\n")),
                     findings);
         }
-        invocation.printResult(
-                "Node " + invocation.node() + " reported no queues with promotable replicas",
-                HealthVerbs.okResult(invocation));
+        call.printResult(
+                "Node " + call.node() + " reported no queues with promotable replicas", HealthVerbs.okResult(call));
     }
 
-    private static void peek(Invocation invocation) {
-        if (!invocation.argument(1).matches("[1-9][0-9]{0,8}")) {
+    private static void peek(Invocation call) {
+        if (!call.arg(1).matches("[1-9][0-9]{0,8}")) {
             throw UsageException.badArgument("the position must be a positive integer");
         }
-        invocation.printInfo("Peeking at queue " + invocation.argument(0) + " at position " + invocation.argument(1)
-                + " on node " + invocation.node() + " ...");
-        fetchQueue(invocation); // fails if the queue does not exist
-        MessagePageIterator pages =
-                new MessagePageIterator(invocation, invocation.vhost(), invocation.argument(0), "Nothing was changed.");
-        int index = Integer.parseInt(invocation.argument(1)) - 1;
+        call.printInfo(
+                "Peeking at queue " + call.arg(0) + " at position " + call.arg(1) + " on node " + call.node() + " ...");
+        fetchQueue(call); // fails if the queue does not exist
+        MessagePageIterator pages = new MessagePageIterator(call, call.vhost(), call.arg(0), "Nothing was changed.");
+        int index = Integer.parseInt(call.arg(1)) - 1;
         while (pages.hasNext()) {
             JsonNode page = pages.next();
             if (index < page.size()) {
-                printMessage(invocation, page.path(index));
+                printMessage(call, page.path(index));
                 return;
             }
             index -= page.size();
@@ -126,13 +123,13 @@ final class QuorumVerbs {
         throw CtlException.error(CtlException.UNAVAILABLE, "Target queue does not have a message at that position");
     }
 
-    private static void printMessage(Invocation invocation, JsonNode message) {
+    private static void printMessage(Invocation call, JsonNode message) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         message.path("body")
                 .forEach(chunk -> body.writeBytes(Base64.getDecoder().decode(chunk.asString(""))));
-        String payload = new String(
-                body.toByteArray(), 0, Math.min(body.size(), MAX_PRINTED_PAYLOAD_BYTES), StandardCharsets.UTF_8);
-        Listing listing = new Listing(invocation, List.of("exchange", "routing_key", "payload_bytes", "payload"));
+        String payload =
+                new String(body.toByteArray(), 0, Math.min(body.size(), MAX_PRINT_BYTES), StandardCharsets.UTF_8);
+        Listing listing = new Listing(call, List.of("exchange", "routing_key", "payload_bytes", "payload"));
         listing.add(Map.of(
                 "exchange", message.path("exchange"),
                 "routing_key", message.path("key"),

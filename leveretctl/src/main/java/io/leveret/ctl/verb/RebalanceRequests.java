@@ -10,10 +10,9 @@ import tools.jackson.databind.JsonNode;
 final class RebalanceRequests {
     private RebalanceRequests() {}
 
-    static void preview(Invocation invocation, String query) {
-        JsonNode plan = invocation
-                .request("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
-                .bodyOrThrow(unsupportedOptionError(invocation, "--dry-run"));
+    static void preview(Invocation call, String query) {
+        JsonNode plan = call.request("GET", "/rebalance/plan" + (query.isEmpty() ? "" : "?" + query), null)
+                .bodyOrThrow(unsupportedOption(call, "--dry-run"));
         List<String> lines = new ArrayList<>();
         plan.path("replicas").forEach(moves -> lines.add(describeMoves(moves, "replica")));
         plan.path("leaders").forEach(moves -> lines.add(describeMoves(moves, "leader")));
@@ -21,7 +20,7 @@ final class RebalanceRequests {
             lines.add("Nothing would move");
         }
         plan.path("notes").forEach(note -> lines.add(note.asString("")));
-        invocation.printResult(String.join("\n", lines), plan);
+        call.printResult(String.join("\n", lines), plan);
     }
 
     private static String describeMoves(JsonNode moves, String noun) {
@@ -30,22 +29,20 @@ final class RebalanceRequests {
                 + moves.path("from").asString("") + " to " + moves.path("to").asString("");
     }
 
-    static void cancel(Invocation invocation) {
-        if (invocation.has("dry-run")) {
-            invocation.printInfo("Dry run: nothing was cancelled.");
+    static void cancel(Invocation call) {
+        if (call.has("dry-run")) {
+            call.printInfo("Dry run: nothing was cancelled.");
             return;
         }
-        JsonNode result = invocation
-                .request("DELETE", "/rebalance/queues", null)
-                .bodyOrThrow(unsupportedOptionError(invocation, "--cancel"));
+        JsonNode result =
+                call.request("DELETE", "/rebalance/queues", null).bodyOrThrow(unsupportedOption(call, "--cancel"));
         int count = result.path("cancelled").asInt();
-        invocation.printResult(
+        call.printResult(
                 count == 0 ? "No replica is moving" : "Cancelled the rebalance. Moves undone: " + count, result);
     }
 
-    private static CtlException unsupportedOptionError(Invocation invocation, String option) {
+    private static CtlException unsupportedOption(Invocation call, String option) {
         return CtlException.error(
-                CtlException.UNAVAILABLE,
-                "rebalance " + option + " needs Leveret 1.1.0 or later on " + invocation.node());
+                CtlException.UNAVAILABLE, "rebalance " + option + " needs Leveret 1.1.0 or later on " + call.node());
     }
 }

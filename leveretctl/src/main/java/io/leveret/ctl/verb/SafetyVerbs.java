@@ -37,22 +37,22 @@ final class SafetyVerbs {
                         Option.flag("--stop", "The nodes shut down gracefully")));
     }
 
-    private static void whatIf(Invocation invocation) {
+    private static void whatIf(Invocation call) {
         List<String> modes =
-                Stream.of("lose", "lose-zone", "stop").filter(invocation::has).toList();
+                Stream.of("lose", "lose-zone", "stop").filter(call::has).toList();
         if (modes.size() != 1) {
             throw UsageException.badArgument("give one of --lose, --lose-zone and --stop");
         }
-        String query = modes.get(0) + "=" + PercentEncoding.encode(String.join(",", invocation.arguments()));
-        ControlClient.NodeResponse response = invocation.request("GET", "/what-if?" + query, null);
-        JsonNode forecast = response.bodyOrThrow(CtlException.error(
-                CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + invocation.node()));
-        invocation.printResult(formatForecast(forecast), forecast);
-        String action = (invocation.has("stop") ? "stop " : "lose ") + joinNames(forecast.path("nodes"));
+        String query = modes.get(0) + "=" + PercentEncoding.encode(String.join(",", call.args()));
+        ControlClient.Response response = call.request("GET", "/what-if?" + query, null);
+        JsonNode forecast = response.bodyOrThrow(
+                CtlException.error(CtlException.UNAVAILABLE, "what_if needs Leveret 1.1.0 or later on " + call.node()));
+        call.printResult(formatForecast(forecast), forecast);
+        String action = (call.has("stop") ? "stop " : "lose ") + joinNames(forecast.path("nodes"));
         if (!forecast.path("safe").asBoolean(false)) {
             throw new CtlException(UNSAFE, "It is not safe to " + action + ".");
         }
-        invocation.printInfo("It is safe to " + action + ".");
+        call.printInfo("It is safe to " + action + ".");
     }
 
     private static String formatForecast(JsonNode forecast) {

@@ -28,7 +28,7 @@ final class SetAsideVerbs {
     private static final int SHORT_AWAIT_SECONDS = 5;
 
     private static final Pattern CONTROL_CHARACTER = Pattern.compile("\\p{Cc}");
-    private static final long PROGRESS_INTERVAL_MESSAGES = 100_000;
+    private static final long PROGRESS_INTERVAL = 100_000;
     private static final Option ALL = Option.flag("--all", "Selects all set-aside messages, in place of ids");
 
     private SetAsideVerbs() {}
@@ -73,7 +73,7 @@ final class SetAsideVerbs {
         // Queue names come from clients, so escape line breaks, which could forge lines of cluster_status.
         return CONTROL_CHARACTER
                 .matcher(queue)
-                .replaceAll(each -> "\\\\x%02x".formatted((int) each.group().charAt(0)));
+                .replaceAll(match -> "\\\\x%02x".formatted((int) match.group().charAt(0)));
     }
 
     private static String id(JsonNode entry) {
@@ -87,78 +87,77 @@ final class SetAsideVerbs {
                 + " and discard_set_aside ID for the rest";
     }
 
-    private static void list(Invocation invocation) {
-        JsonNode entries = invocation.client().get(LIST_PATH);
-        invocation.printInfo("Listing the messages that " + invocation.node() + " has set aside ...");
+    private static void list(Invocation call) {
+        JsonNode entries = call.client().get(LIST_PATH);
+        call.printInfo("Listing the messages that " + call.node() + " has set aside ...");
         List<String> columns = List.of("id", "vhost", "name", "messages", "message_bytes", "since", "reason");
-        new Listing(invocation, columns).addAll(entries).printStream();
+        new Listing(call, columns).addAll(entries).printStream();
     }
 
     /** Returns the entries selected by the arguments. Validates all ids before anything is changed. */
-    private static List<JsonNode> selectEntries(Invocation invocation) {
-        if (invocation.has("all") != invocation.arguments().isEmpty()) {
+    private static List<JsonNode> selectEntries(Invocation call) {
+        if (call.has("all") != call.args().isEmpty()) {
             throw UsageException.badArgument("Give either --all, or ids from list_set_aside");
         }
-        if (invocation.has("vhost") && !invocation.has("queue")) {
+        if (call.has("vhost") && !call.has("queue")) {
             throw UsageException.badArgument("--vhost does not select messages. Give their ids from list_set_aside");
         }
         Map<String, JsonNode> byId = new LinkedHashMap<>();
-        invocation.client().get(LIST_PATH).forEach(element -> byId.put(id(element), element));
-        for (String each : invocation.arguments()) {
-            if (!byId.containsKey(each)) {
+        call.client().get(LIST_PATH).forEach(entry -> byId.put(id(entry), entry));
+        for (String id : call.args()) {
+            if (!byId.containsKey(id)) {
                 throw CtlException.error(
                         CtlException.DATA_ERROR,
-                        "Node " + invocation.node() + " has no set-aside messages with the id '" + each
+                        "Node " + call.node() + " has no set-aside messages with the id '" + id
                                 + "'. See list_set_aside");
             }
         }
         if (byId.isEmpty()) {
-            invocation.printInfo("Node " + invocation.node() + " has set nothing aside");
+            call.printInfo("Node " + call.node() + " has set nothing aside");
         }
-        return invocation.has("all")
+        return call.has("all")
                 ? List.copyOf(byId.values())
-                : invocation.arguments().stream().distinct().map(byId::get).toList();
+                : call.args().stream().distinct().map(byId::get).toList();
     }
 
-    private static void discard(Invocation invocation) {
-        for (JsonNode element : selectEntries(invocation)) {
-            ControlClient.NodeResponse response =
-                    invocation.request("DELETE", LIST_PATH + PercentEncoding.path(id(element)), null);
-            if (isGone(invocation, element, response)) {
-                warnGone(invocation, element);
+    private static void discard(Invocation call) {
+        for (JsonNode entry : selectEntries(call)) {
+            ControlClient.Response response = call.request("DELETE", LIST_PATH + PercentEncoding.path(id(entry)), null);
+            if (isGone(call, entry, response)) {
+                warnGone(call, entry);
             } else {
                 ControlClient.requireOk(response);
-                invocation.printInfo("Deleted " + describe(element));
+                call.printInfo("Deleted " + describe(entry));
             }
         }
     }
 
     /** Returns whether the entry no longer exists. Checks the list, as a missing vhost also causes a 404. */
-    private static boolean isGone(Invocation invocation, JsonNode entry, ControlClient.NodeResponse response) {
+    private static boolean isGone(Invocation call, JsonNode entry, ControlClient.Response response) {
         return response.isMissing()
-                && invocation.client().get(LIST_PATH).values().stream()
-                        .noneMatch(element -> id(element).equals(id(entry)));
+                && call.client().get(LIST_PATH).values().stream()
+                        .noneMatch(other -> id(other).equals(id(entry)));
     }
 
-    private static void warnGone(Invocation invocation, JsonNode entry) {
-        invocation.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
+    private static void warnGone(Invocation call, JsonNode entry) {
+        call.warn("skipped " + describe(entry) + ": restored or discarded meanwhile");
     }
 
-    private static void restore(Invocation invocation) {
-        List<JsonNode> entries = selectEntries(invocation);
-        invocation.client().get("/node");
+    private static void restore(Invocation call) {
+        List<JsonNode> entries = selectEntries(call);
+        call.client().get("/node");
         List<String> failures = new ArrayList<>();
-        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
-        for (JsonNode element : entries) {
-            ControlClient.NodeResponse result = restore(invocation, element, seconds);
+        int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
+        for (JsonNode entry : entries) {
+            ControlClient.Response result = restore(call, entry, seconds);
             seconds = isFinal(result) ? seconds : Math.min(seconds, SHORT_AWAIT_SECONDS);
             if (result.isOk()) {
-                invocation.printInfo("Restored " + describe(element)
-                        + (invocation.has("queue") ? " to " + describeQueue(result.body()) : ""));
-            } else if (isGone(invocation, element, result)) {
-                warnGone(invocation, element);
+                call.printInfo("Restored " + describe(entry)
+                        + (call.has("queue") ? " to " + describeQueue(result.body()) : ""));
+            } else if (isGone(call, entry, result)) {
+                warnGone(call, entry);
             } else {
-                failures.add("Cannot restore " + describe(element) + ": " + result.reason());
+                failures.add("Cannot restore " + describe(entry) + ": " + result.reason());
             }
         }
         if (!failures.isEmpty()) {
@@ -169,33 +168,32 @@ final class SetAsideVerbs {
         }
     }
 
-    private static boolean isFinal(ControlClient.NodeResponse response) {
+    private static boolean isFinal(ControlClient.Response response) {
         return response.status() < HttpURLConnection.HTTP_UNAVAILABLE;
     }
 
-    private static ControlClient.NodeResponse restore(Invocation invocation, JsonNode entry, int seconds) {
+    private static ControlClient.Response restore(Invocation call, JsonNode entry, int seconds) {
         String path = PercentEncoding.path("node", "set-aside", id(entry), "restore");
         ObjectNode initialRequest = ValueFormatter.newObject();
-        JsonNode step = invocation.has("queue")
-                ? initialRequest.put("vhost", invocation.vhost()).put("name", invocation.option("queue"))
+        JsonNode step = call.has("queue")
+                ? initialRequest.put("vhost", call.vhost()).put("name", call.option("queue"))
                 : initialRequest;
         long lastReported = 0;
         while (true) {
             JsonNode request = step;
-            ControlClient.NodeResponse response = invocation.request("POST", path, request);
+            ControlClient.Response response = call.request("POST", path, request);
             if (!isFinal(response)) {
-                invocation.printInfo("Waiting up to " + seconds + " s: " + response.reason());
-                response =
-                        Await.retry(seconds, () -> invocation.request("POST", path, request), SetAsideVerbs::isFinal);
+                call.printInfo("Waiting up to " + seconds + " s: " + response.reason());
+                response = Await.retry(seconds, () -> call.request("POST", path, request), SetAsideVerbs::isFinal);
             }
             step = response.body();
             if (!response.isOk() || step.path("done").asBoolean(false)) {
                 return response;
             }
             long restored = step.path("next").path("messages").asLong(0);
-            if (restored - lastReported >= PROGRESS_INTERVAL_MESSAGES) {
+            if (restored - lastReported >= PROGRESS_INTERVAL) {
                 lastReported = restored;
-                invocation.printInfo("At message " + restored + " of " + describe(entry) + " ...");
+                call.printInfo("At message " + restored + " of " + describe(entry) + " ...");
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -36,40 +36,33 @@ final class ShovelVerbs {
                 Verb.of("shovel_status", Group.SHOVELS, "Displays status of Shovel on a node", ShovelVerbs::status));
     }
 
-    private static void delete(Invocation invocation) {
-        invocation.printInfo("Deleting shovel " + invocation.argument(0) + " in vhost " + invocation.vhost());
+    private static void delete(Invocation call) {
+        call.printInfo("Deleting shovel " + call.arg(0) + " in vhost " + call.vhost());
         requireFound(
-                invocation,
-                invocation.request(
-                        "DELETE",
-                        PercentEncoding.path("parameters", "shovel", invocation.vhost(), invocation.argument(0)),
-                        null));
+                call,
+                call.request("DELETE", PercentEncoding.path("parameters", "shovel", call.vhost(), call.arg(0)), null));
     }
 
-    private static void restart(Invocation invocation) {
-        invocation.printInfo("Restarting dynamic Shovel " + invocation.argument(0) + " in virtual host "
-                + invocation.vhost() + " ...");
+    private static void restart(Invocation call) {
+        call.printInfo("Restarting dynamic Shovel " + call.arg(0) + " in virtual host " + call.vhost() + " ...");
         requireFound(
-                invocation,
-                invocation.request(
-                        "POST",
-                        PercentEncoding.path("shovels", invocation.vhost(), invocation.argument(0), "restart"),
-                        null));
+                call,
+                call.request("POST", PercentEncoding.path("shovels", call.vhost(), call.arg(0), "restart"), null));
     }
 
-    private static void requireFound(Invocation invocation, NodeResponse response) {
+    private static void requireFound(Invocation call, Response response) {
         response.bodyOrThrow(CtlException.error(
                 CtlException.UNAVAILABLE,
-                "Shovel with the given name was not found in virtual host '" + invocation.vhost() + "'"));
+                "Shovel with the given name was not found in virtual host '" + call.vhost() + "'"));
     }
 
-    private static void status(Invocation invocation) {
-        JsonNode shovels = invocation.client().get("/shovels");
-        invocation.printInfo("Shovel status on node " + invocation.node() + " ...");
-        List<String> columns = invocation.isJson()
+    private static void status(Invocation call) {
+        JsonNode shovels = call.client().get("/shovels");
+        call.printInfo("Shovel status on node " + call.node() + " ...");
+        List<String> columns = call.isJson()
                 ? Stream.concat(COLUMNS.stream(), JSON_ONLY_COLUMNS.stream()).toList()
                 : COLUMNS;
-        Listing listing = new Listing(invocation, columns);
+        Listing listing = new Listing(call, columns);
         shovels.forEach(shovel -> listing.add(columns.stream()
                 .collect(Collectors.toMap(column -> column, column -> shovel.path(fieldForColumn(column))))));
         listing.printList();

@@ -16,18 +16,18 @@ final class StandbyFollowerTable {
     private StandbyFollowerTable() {}
 
     /** Prints one row per follower, and one for each vhost that has no followers. */
-    static void print(Invocation invocation, List<JsonNode> vhosts) {
+    static void print(Invocation call, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
-            for (JsonNode element : vhost.path("followers")) {
+            for (JsonNode follower : vhost.path("followers")) {
                 ObjectNode row = row(vhost)
-                        .put("follower", element.path("name").asString())
-                        .put("state", element.path("state").asString())
-                        .put("last_seen_seconds", element.path("last_seen_ms").asLong() / 1000)
-                        .put("reason", element.path("reason").asString(""));
+                        .put("follower", follower.path("name").asString())
+                        .put("state", follower.path("state").asString())
+                        .put("last_seen_seconds", follower.path("last_seen_ms").asLong() / 1000)
+                        .put("reason", follower.path("reason").asString(""));
                 rows.add(
-                        element.has("lag_ms")
-                                ? row.put("lag_seconds", element.path("lag_ms").asLong() / 1000)
+                        follower.has("lag_ms")
+                                ? row.put("lag_seconds", follower.path("lag_ms").asLong() / 1000)
                                 : row);
             }
             if (vhost.path("followers").isEmpty()) {
@@ -39,7 +39,7 @@ final class StandbyFollowerTable {
                                         : "this node runs an older release, which does not know its followers"));
             }
         }
-        new Listing(invocation, COLUMNS).addAll(rows).printList();
+        new Listing(call, COLUMNS).addAll(rows).printList();
     }
 
     private static ObjectNode row(JsonNode vhost) {

@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Await;
@@ -48,28 +48,26 @@ final class StandbyVerbs {
                         Option.flag("--followers", "status: lists only the active vhosts and their followers")));
     }
 
-    private static void run(Invocation invocation) {
-        String subcommand = invocation.argument(0);
-        int extraArguments = invocation.arguments().size() - 1;
-        if ((invocation.has("force") && !subcommand.equals("follow"))
-                || ((invocation.has("queues") || invocation.has("followers")) && !subcommand.equals("status"))
-                || (invocation.has("queues") && invocation.has("followers"))) {
+    private static void run(Invocation call) {
+        String subcommand = call.arg(0);
+        int extraArgs = call.args().size() - 1;
+        if ((call.has("force") && !subcommand.equals("follow"))
+                || ((call.has("queues") || call.has("followers")) && !subcommand.equals("status"))
+                || (call.has("queues") && call.has("followers"))) {
             throw UsageException.badArgument("--force belongs to follow, and either --queues or --followers to status");
-        } else if (subcommand.equals("follow") && extraArguments > 0) {
-            follow(invocation);
-        } else if (subcommand.equals("status") && extraArguments == 0) {
-            status(invocation);
-        } else if (subcommand.equals("switchover") && extraArguments <= 1) {
-            switchOver(invocation);
-        } else if (subcommand.equals("promote") && extraArguments == 0) {
-            promote(invocation);
-        } else if (subcommand.equals("verify") && extraArguments <= 1) {
-            new StandbyVerification(invocation)
-                    .run(
-                            passiveVhosts(invocation, "'standby verify'"),
-                            extraArguments == 0 ? null : invocation.argument(1));
-        } else if (subcommand.equals("forget") && extraArguments == 0) {
-            forgetRemoteCluster(invocation);
+        } else if (subcommand.equals("follow") && extraArgs > 0) {
+            follow(call);
+        } else if (subcommand.equals("status") && extraArgs == 0) {
+            status(call);
+        } else if (subcommand.equals("switchover") && extraArgs <= 1) {
+            switchOver(call);
+        } else if (subcommand.equals("promote") && extraArgs == 0) {
+            promote(call);
+        } else if (subcommand.equals("verify") && extraArgs <= 1) {
+            new StandbyVerification(call)
+                    .run(passiveVhosts(call, "'standby verify'"), extraArgs == 0 ? null : call.arg(1));
+        } else if (subcommand.equals("forget") && extraArgs == 0) {
+            forgetRemoteCluster(call);
         } else {
             throw UsageException.badArgument(
                     "expected follow with the URIs of the active cluster, status, verify, switchover, promote, or forget");
@@ -77,55 +75,53 @@ final class StandbyVerbs {
     }
 
     /** Splits the URI list only at commas followed by a scheme, because a password may contain a comma. */
-    private static List<String> parseUris(Invocation invocation) {
-        return invocation.arguments().size() < 2
-                ? List.of()
-                : List.of(invocation.argument(1).split(",\\s*(?=(?i)amqps?://)"));
+    private static List<String> parseUris(Invocation call) {
+        return call.args().size() < 2 ? List.of() : List.of(call.arg(1).split(",\\s*(?=(?i)amqps?://)"));
     }
 
-    private static void follow(Invocation invocation) {
-        NodeResponse response = invocation.request(
+    private static void follow(Invocation call) {
+        Response response = call.request(
                 "PUT",
-                PercentEncoding.path("standby", invocation.vhost()),
-                Map.of("uris", parseUris(invocation), "force", invocation.has("force")));
+                PercentEncoding.path("standby", call.vhost()),
+                Map.of("uris", parseUris(call), "force", call.has("force")));
         if (response.isMissing()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "node " + invocation.node() + " runs an older release. Upgrade all nodes first");
+                    "node " + call.node() + " runs an older release. Upgrade all nodes first");
         }
         JsonNode warning = ControlClient.requireOk(response).body().path("warning");
-        if (invocation.arguments().size() == 3) {
-            invocation.printInfo("The HTTP URI is ignored: replication needs only the AMQP port.");
+        if (call.args().size() == 3) {
+            call.printInfo("The HTTP URI is ignored: replication needs only the AMQP port.");
         }
         if (warning.isString()) {
-            invocation.print("Virtual host '" + invocation.vhost() + "' is passive, and waits for the active cluster: "
+            call.print("Virtual host '" + call.vhost() + "' is passive, and waits for the active cluster: "
                     + warning.asString());
         } else {
-            invocation.printInfo("This cluster now replicates from the active one in virtual host '"
-                    + invocation.vhost() + "'. 'standby status' shows the replication lag.");
+            call.printInfo("This cluster now replicates from the active one in virtual host '" + call.vhost()
+                    + "'. 'standby status' shows the replication lag.");
         }
     }
 
     /** Fetches the vhosts that belong to a cluster pair. A node running release 0.3.0 has none. */
-    private static List<JsonNode> fetchPairedVhosts(Invocation invocation) {
-        NodeResponse response = invocation.request("GET", "/standby", null);
+    private static List<JsonNode> fetchPairedVhosts(Invocation call) {
+        Response response = call.request("GET", "/standby", null);
         return response.isMissing()
                 ? List.of()
                 : ControlClient.requireOk(response).body().values().stream()
-                        .filter(element -> isSelected(invocation, element))
+                        .filter(vhost -> isSelected(call, vhost))
                         .toList();
     }
 
     private static List<JsonNode> filterNonActive(List<JsonNode> vhosts) {
         return vhosts.stream()
-                .filter(element -> !element.path("role").asString().equals(StandbyView.ACTIVE))
+                .filter(vhost -> !vhost.path("role").asString().equals(StandbyView.ACTIVE))
                 .toList();
     }
 
-    private static List<String> passiveVhosts(Invocation invocation, String command) {
-        List<String> vhosts = fetchPairedVhosts(invocation).stream()
-                .filter(element -> element.has("link"))
-                .map(element -> element.path("vhost").asString())
+    private static List<String> passiveVhosts(Invocation call, String command) {
+        List<String> vhosts = fetchPairedVhosts(call).stream()
+                .filter(vhost -> vhost.has("link"))
+                .map(vhost -> vhost.path("vhost").asString())
                 .toList();
         if (vhosts.isEmpty()) {
             throw CtlException.error(
@@ -136,61 +132,58 @@ final class StandbyVerbs {
     }
 
     /** Fetches the unconverted links of release 0.3.0, which are shovels from a queue of the active cluster. */
-    private static List<JsonNode> fetchLegacyLinks(Invocation invocation, List<JsonNode> converted) {
-        List<JsonNode> shovels =
-                invocation.client().get("/shovels").values().stream().toList();
-        return invocation.client().get("/parameters/shovel").values().stream()
-                .filter(element ->
-                        element.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
-                .filter(element -> isSelected(invocation, element)
-                        && converted.stream().noneMatch(vhost -> hasSameField(vhost, element, "vhost")))
-                .map(element -> shovels.stream()
-                        .filter(shovel ->
-                                hasSameField(shovel, element, "vhost") && hasSameField(shovel, element, "name"))
+    private static List<JsonNode> fetchLegacyLinks(Invocation call, List<JsonNode> converted) {
+        List<JsonNode> shovels = call.client().get("/shovels").values().stream().toList();
+        return call.client().get("/parameters/shovel").values().stream()
+                .filter(param ->
+                        param.path("value").path("src-queue").asString("").equals(QueueKind.STANDBY_NAME))
+                .filter(param -> isSelected(call, param)
+                        && converted.stream().noneMatch(vhost -> hasSameField(vhost, param, "vhost")))
+                .map(param -> shovels.stream()
+                        .filter(shovel -> hasSameField(shovel, param, "vhost") && hasSameField(shovel, param, "name"))
                         .findFirst()
-                        .orElse(element))
+                        .orElse(param))
                 .toList();
     }
 
-    private static boolean isSelected(Invocation invocation, JsonNode object) {
-        return !invocation.has("vhost") || object.path("vhost").asString("").equals(invocation.vhost());
+    private static boolean isSelected(Invocation call, JsonNode object) {
+        return !call.has("vhost") || object.path("vhost").asString("").equals(call.vhost());
     }
 
     private static boolean hasSameField(JsonNode first, JsonNode second, String field) {
         return first.path(field).equals(second.path(field));
     }
 
-    private static void status(Invocation invocation) {
-        invocation.printInfo("Replication status on node " + invocation.node() + " ...");
-        List<JsonNode> paired = fetchPairedVhosts(invocation);
+    private static void status(Invocation call) {
+        call.printInfo("Replication status on node " + call.node() + " ...");
+        List<JsonNode> paired = fetchPairedVhosts(call);
         List<JsonNode> active =
-                paired.stream().filter(element -> !element.has("link")).toList();
-        List<JsonNode> rows = invocation.has("followers") ? List.of() : linkRows(invocation, filterNonActive(paired));
+                paired.stream().filter(vhost -> !vhost.has("link")).toList();
+        List<JsonNode> rows = call.has("followers") ? List.of() : linkRows(call, filterNonActive(paired));
         // In quiet mode, scripts assume that every row is a passive vhost.
-        boolean showsFollowers = invocation.has("followers") || (invocation.isVerbose() && !active.isEmpty());
+        boolean showsFollowers = call.has("followers") || (call.isVerbose() && !active.isEmpty());
         if (!showsFollowers || !rows.isEmpty()) {
-            new Listing(invocation, invocation.has("queues") ? QUEUE_COLUMNS : COLUMNS)
+            new Listing(call, call.has("queues") ? QUEUE_COLUMNS : COLUMNS)
                     .addAll(rows)
                     .printList();
         }
         if (showsFollowers) {
-            StandbyFollowerTable.print(invocation, active);
+            StandbyFollowerTable.print(call, active);
         }
-        paired.forEach(element -> setAsideLine(element).ifPresent(invocation::printInfo));
+        paired.forEach(vhost -> setAsideLine(vhost).ifPresent(call::printInfo));
         active.stream()
-                .filter(element -> element.has("warning"))
-                .forEach(element -> invocation.warn(element.path("warning").asString()));
+                .filter(vhost -> vhost.has("warning"))
+                .forEach(vhost -> call.warn(vhost.path("warning").asString()));
     }
 
-    private static List<JsonNode> linkRows(Invocation invocation, List<JsonNode> vhosts) {
+    private static List<JsonNode> linkRows(Invocation call, List<JsonNode> vhosts) {
         List<JsonNode> rows = new ArrayList<>();
         for (JsonNode vhost : vhosts) {
-            if (invocation.has("queues")) {
-                invocation
-                        .client()
+            if (call.has("queues")) {
+                call.client()
                         .get(PercentEncoding.path("standby", vhost.path("vhost").asString()))
                         .path("queues")
-                        .forEach(element -> rows.add(row(vhost, element)));
+                        .forEach(queue -> rows.add(row(vhost, queue)));
             } else if (vhost.has("link")) {
                 rows.add(row(vhost, vhost.path("link")).put("messages_unroutable", 0));
             } else {
@@ -199,8 +192,8 @@ final class StandbyVerbs {
                         .put("reason", "a switchover blocks the publishers"));
             }
         }
-        if (!invocation.has("queues")) {
-            rows.addAll(fetchLegacyLinks(invocation, vhosts));
+        if (!call.has("queues")) {
+            rows.addAll(fetchLegacyLinks(call, vhosts));
         }
         return rows;
     }
@@ -211,25 +204,22 @@ final class StandbyVerbs {
         return stats.has("lag_ms") ? row.put("lag_seconds", stats.path("lag_ms").asLong() / 1000) : row;
     }
 
-    private static void switchOver(Invocation invocation) {
-        for (String vhost : passiveVhosts(invocation, "the switchover")) {
-            invocation.call(
-                    "POST",
-                    PercentEncoding.path("standby", vhost, "switchover"),
-                    Map.of("uris", parseUris(invocation)));
-            invocation.printInfo("Switching over virtual host '" + vhost + "' ...");
-            JsonNode active = awaitSwitchover(invocation, vhost);
-            invocation.printInfo(
+    private static void switchOver(Invocation call) {
+        for (String vhost : passiveVhosts(call, "the switchover")) {
+            call.call("POST", PercentEncoding.path("standby", vhost, "switchover"), Map.of("uris", parseUris(call)));
+            call.printInfo("Switching over virtual host '" + vhost + "' ...");
+            JsonNode active = awaitSwitchover(call, vhost);
+            call.printInfo(
                     "Virtual host '" + vhost + "' is active" + (active.has(SET_ASIDE_FIELD) ? "" : " with all messages")
                             + ". The other cluster is passive, and has closed its clients' connections.");
-            setAsideLine(active).ifPresent(invocation::print);
+            setAsideLine(active).ifPresent(call::print);
         }
     }
 
-    private static JsonNode awaitSwitchover(Invocation invocation, String vhost) {
+    private static JsonNode awaitSwitchover(Invocation call, String vhost) {
         JsonNode finalStatus = Await.retry(
-                Await.timeoutSeconds(invocation, SWITCHOVER_SECONDS),
-                () -> invocation.client().get(PercentEncoding.path("standby", vhost)),
+                Await.timeoutSeconds(call, SWITCHOVER_SECONDS),
+                () -> call.client().get(PercentEncoding.path("standby", vhost)),
                 status -> !status.has("link") || status.path("link").has("switchover_error"));
         JsonNode link = finalStatus.path("link");
         if (link.has("switchover_error")) {
@@ -264,35 +254,34 @@ final class StandbyVerbs {
                 : Optional.empty();
     }
 
-    private static void promote(Invocation invocation) {
-        List<JsonNode> vhosts = filterNonActive(fetchPairedVhosts(invocation));
-        List<JsonNode> legacyLinks = fetchLegacyLinks(invocation, vhosts);
+    private static void promote(Invocation call) {
+        List<JsonNode> vhosts = filterNonActive(fetchPairedVhosts(call));
+        List<JsonNode> legacyLinks = fetchLegacyLinks(call, vhosts);
         if (vhosts.isEmpty() && legacyLinks.isEmpty()) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "this cluster does not replicate from another one, so it is already active");
         }
-        for (JsonNode element : vhosts) {
-            String vhost = element.path("vhost").asString();
-            JsonNode previousStatus =
-                    invocation.call("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of());
-            JsonNode lag = previousStatus.path("link").path("lag_ms");
-            if (previousStatus.has("link") && !lag.isNumber()) {
-                invocation.print("Virtual host '" + vhost
+        for (JsonNode status : vhosts) {
+            String vhost = status.path("vhost").asString();
+            JsonNode previous = call.call("POST", PercentEncoding.path("standby", vhost, "promote"), Map.of());
+            JsonNode lag = previous.path("link").path("lag_ms");
+            if (previous.has("link") && !lag.isNumber()) {
+                call.print("Virtual host '" + vhost
                         + "' is active. Its copy was not complete, so messages of any age may be missing.");
             } else {
-                invocation.printInfo(promotionMessage(vhost, (lag.asLong(0) + 999) / 1000));
+                call.printInfo(promotionMessage(vhost, (lag.asLong(0) + 999) / 1000));
             }
-            setAsideLine(previousStatus).ifPresent(invocation::print);
+            setAsideLine(previous).ifPresent(call::print);
         }
         for (JsonNode link : legacyLinks) {
             String vhost = link.path("vhost").asString();
-            invocation.call(
+            call.call(
                     "DELETE",
                     PercentEncoding.path(
                             "parameters", "shovel", vhost, link.path("name").asString()),
                     null);
-            invocation.printInfo(
+            call.printInfo(
                     link.has("lag_seconds")
                             ? promotionMessage(vhost, link.path("lag_seconds").asLong())
                             : "Virtual host '" + vhost
@@ -300,9 +289,9 @@ final class StandbyVerbs {
         }
     }
 
-    private static void forgetRemoteCluster(Invocation invocation) {
-        invocation.call("POST", PercentEncoding.path("standby", invocation.vhost(), "forget"), Map.of());
-        invocation.printInfo("Virtual host '" + invocation.vhost()
+    private static void forgetRemoteCluster(Invocation call) {
+        call.call("POST", PercentEncoding.path("standby", call.vhost(), "forget"), Map.of());
+        call.printInfo("Virtual host '" + call.vhost()
                 + "' has deleted the URIs of the other cluster, and no longer connects to it.");
     }
 

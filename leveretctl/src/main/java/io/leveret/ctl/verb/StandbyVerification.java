@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Listing;
@@ -23,27 +23,27 @@ final class StandbyVerification {
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");
     private static final int EXIT_DIFFERENT = 1;
 
-    private final Invocation invocation;
+    private final Invocation call;
     private final List<JsonNode> rows = new ArrayList<>();
 
-    StandbyVerification(Invocation invocation) {
-        this.invocation = invocation;
+    StandbyVerification(Invocation call) {
+        this.call = call;
     }
 
     /** Verifies the given queue in each of the vhosts, or all queues if {@code queue} is null. */
     void run(List<String> vhosts, @Nullable String queue) {
         try {
-            vhosts.forEach(each -> verify(each, queue));
+            vhosts.forEach(vhost -> verify(vhost, queue));
         } catch (CtlException e) {
             if (!rows.isEmpty()) {
-                new Listing(invocation, COLUMNS).addAll(rows).printList();
+                new Listing(call, COLUMNS).addAll(rows).printList();
             }
             throw e;
         }
         if (queue != null && count(VerificationView.DELETED) == rows.size()) {
             throw CtlException.error(CtlException.DATA_ERROR, "neither cluster has a replicated queue '" + queue + "'");
         }
-        new Listing(invocation, COLUMNS).addAll(rows).printList();
+        new Listing(call, COLUMNS).addAll(rows).printList();
         long different = count(VerificationView.DIFFERENT);
         long unverified = count(VerificationView.BEHIND) + count(VerificationView.UNVERIFIED);
         String totalSuffix = " of " + rows.size() + " queues";
@@ -59,13 +59,13 @@ final class StandbyVerification {
                             + " could not be verified. Run the command again when their reasons are gone");
         }
         long skipped = sum("skipped");
-        invocation.printInfo("Compared " + sum("compared") + " messages in " + rows.size()
+        call.printInfo("Compared " + sum("compared") + " messages in " + rows.size()
                 + " queues, and found no difference."
                 + (skipped == 0 ? "" : " " + skipped + " more left their queues before they could be compared."));
     }
 
     private void verify(String vhost, @Nullable String queue) {
-        invocation.printInfo("Verifying virtual host '" + vhost + "' against the active cluster ...");
+        call.printInfo("Verifying virtual host '" + vhost + "' against the active cluster ...");
         Map<String, String> body = new HashMap<>();
         if (queue != null) {
             body.put("queue", queue);
@@ -73,15 +73,14 @@ final class StandbyVerification {
         int rowsBefore = rows.size();
         long comparedBefore = sum("compared");
         while (true) {
-            NodeResponse response = invocation.request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
+            Response response = call.request("POST", PercentEncoding.path("standby", vhost, "verify"), body);
             if (response.isMissing()) {
                 throw CtlException.error(
                         CtlException.UNAVAILABLE,
-                        "node " + invocation.node()
-                                + " runs an older release, which cannot verify. Upgrade all nodes first");
+                        "node " + call.node() + " runs an older release, which cannot verify. Upgrade all nodes first");
             }
             JsonNode step = ControlClient.requireOk(response).body();
-            step.path("queues").forEach(element -> rows.add(((ObjectNode) element).put("vhost", vhost)));
+            step.path("queues").forEach(row -> rows.add(((ObjectNode) row).put("vhost", vhost)));
             if (!step.has("cursor")) {
                 return;
             }
@@ -90,7 +89,7 @@ final class StandbyVerification {
             long compared = sum("compared")
                     - comparedBefore
                     + step.path("current").path("compared").asLong(0);
-            invocation.printInfo("  " + done + " of "
+            call.printInfo("  " + done + " of "
                     + Math.max(done, step.path("queues_total").asInt(0)) + " queues done, " + compared
                     + " messages compared");
         }
@@ -98,11 +97,11 @@ final class StandbyVerification {
 
     private long count(String result) {
         return rows.stream()
-                .filter(element -> element.path("result").asString().equals(result))
+                .filter(row -> row.path("result").asString().equals(result))
                 .count();
     }
 
     private long sum(String column) {
-        return rows.stream().mapToLong(element -> element.path(column).asLong()).sum();
+        return rows.stream().mapToLong(row -> row.path(column).asLong()).sum();
     }
 }

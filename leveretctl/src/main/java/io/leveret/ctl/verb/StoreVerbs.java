@@ -25,22 +25,21 @@ final class StoreVerbs {
                                 "reset_stats_db",
                                 Group.OPERATIONS,
                                 "Resets the rates and samples of the node",
-                                StoreVerbs::resetStatistics)
+                                StoreVerbs::resetStats)
                         .withOptions(Option.flag("--all", "Resets those of all nodes")
                                 .withAlias("-a")));
     }
 
-    private static void printMetadataStore(Invocation invocation) {
-        invocation.announce("Status of metadata store on node " + invocation.node() + " ...");
-        Listing listing = new Listing(invocation, List.of("Metadata Store"));
+    private static void printMetadataStore(Invocation call) {
+        call.announce("Status of metadata store on node " + call.node() + " ...");
+        Listing listing = new Listing(call, List.of("Metadata Store"));
         listing.add(Map.of("Metadata Store", ValueFormatter.toNode("raft")));
         listing.printList();
     }
 
-    private static void resetStatistics(Invocation invocation) {
-        invocation.printInfo("Resetting statistics database "
-                + (invocation.has("all") ? "in all nodes" : "on node " + invocation.node()));
-        invocation.call(
-                "DELETE", invocation.has("all") ? "/reset" : PercentEncoding.path("reset", invocation.node()), null);
+    private static void resetStats(Invocation call) {
+        call.printInfo(
+                "Resetting statistics database " + (call.has("all") ? "in all nodes" : "on node " + call.node()));
+        call.call("DELETE", call.has("all") ? "/reset" : PercentEncoding.path("reset", call.node()), null);
     }
 }

@@ -54,7 +54,7 @@ final class SupportVerbs {
                         "report",
                         Group.CONFIGURATION,
                         "Prints all status information, for support purposes",
-                        invocation -> report(invocation, verbs.get())),
+                        call -> report(call, verbs.get())),
                 Verb.of(
                         "environment",
                         Group.CONFIGURATION,
@@ -89,67 +89,65 @@ final class SupportVerbs {
                         "force_gc",
                         Group.CONFIGURATION,
                         "Has no effect: the JVM manages garbage collection",
-                        invocation -> printValue(
-                                invocation, "Java collects garbage on node " + invocation.node() + " by itself", "")),
+                        call -> printValue(call, "Java collects garbage on node " + call.node() + " by itself", "")),
                 Verb.of(
                                 "hipe_compile",
                                 Group.DEPRECATED,
                                 "DEPRECATED. Does nothing",
-                                invocation -> invocation.print("This command is a no-op"))
+                                call -> call.print("This command is a no-op"))
                         .withArguments("<directory>"));
     }
 
     /** Checks that the broker is running, then prints the message, and the value unless it is empty. */
-    private static void printValue(Invocation invocation, String message, String value) {
-        invocation.announce(message);
-        if (invocation.isJson()) {
-            invocation.print(ValueFormatter.newObject().put("result", "ok").put("value", value));
+    private static void printValue(Invocation call, String message, String value) {
+        call.announce(message);
+        if (call.isJson()) {
+            call.print(ValueFormatter.newObject().put("result", "ok").put("value", value));
         } else if (!value.isEmpty()) {
-            invocation.print(value);
+            call.print(value);
         }
     }
 
-    private static void report(Invocation invocation, List<Verb> verbs) {
-        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
-        invocation.printInfo("Reporting server status of node " + invocation.node() + " ...\n");
-        GLOBAL_SECTIONS.forEach(name -> printSection(invocation, verbs, name, Map.of()));
+    private static void report(Invocation call, List<Verb> verbs) {
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.printInfo("Reporting server status of node " + call.node() + " ...\n");
+        GLOBAL_SECTIONS.forEach(name -> printSection(call, verbs, name, Map.of()));
         for (JsonNode vhost : vhosts) {
             Map<String, String> options = Map.of("vhost", vhost.path("name").asString(""));
-            VHOST_SECTIONS.forEach(name -> printSection(invocation, verbs, name, options));
+            VHOST_SECTIONS.forEach(name -> printSection(call, verbs, name, options));
         }
     }
 
-    private static void printSection(
-            Invocation invocation, List<Verb> verbs, String name, Map<String, String> options) {
+    private static void printSection(Invocation call, List<Verb> verbs, String name, Map<String, String> options) {
         Verb verb = Verb.find(verbs, name);
         if (verb != null) {
-            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-            PrintStream out = new PrintStream(buffer, true, StandardCharsets.UTF_8);
+            ByteArrayOutputStream buf = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(buf, true, StandardCharsets.UTF_8);
             verb.action()
                     .run(new Invocation(
-                            invocation.program(),
+                            call.program(),
                             List.of(),
                             options,
-                            invocation.client(),
+                            call.client(),
                             out,
-                            invocation.err(),
-                            invocation.environment(),
-                            invocation.rawEnvironment()));
+                            call.err(),
+                            call.env(),
+                            call.rawEnv()));
             // Reports are shared, so redact passwords. JSON has no spaces, so each string is redacted separately.
-            invocation.print(Stream.of(buffer.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
+            call.print(Stream.of(buf.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))
                     .map(part -> UriPasswords.hiddenIn(part, "(hidden)"))
                     .collect(Collectors.joining("\"")));
         }
     }
 
-    private static void printEnvironment(Invocation invocation) {
-        JsonNode node = invocation.client().get(PercentEncoding.path("nodes", invocation.node()));
+    private static void printEnvironment(Invocation call) {
+        JsonNode node = call.client().get(PercentEncoding.path("nodes", call.node()));
         ObjectNode limits = ValueFormatter.newObject();
         LIMITS.stream().filter(node::has).forEach(name -> limits.set(name, node.path(name)));
         ObjectNode applications = ValueFormatter.newObject().set("rabbit", limits);
-        applications.set("leveret", invocation.client().get("/node/settings"));
-        invocation.printInfo("Application environment of node " + invocation.node() + " ...");
-        invocation.printResult(
+        applications.set("leveret", call.client().get("/node/settings"));
+        call.printInfo("Application environment of node " + call.node() + " ...");
+        call.printResult(
                 applications.properties().stream()
                         .map(entry -> "{" + entry.getKey() + ",\n    [\n" + toErlangTerms(entry.getValue()) + "]}")
                         .collect(Collectors.joining(",\n ", "[", "]")),
@@ -162,31 +160,31 @@ final class SupportVerbs {
                 .collect(Collectors.joining(",\n"));
     }
 
-    private static void printRuntimeVersion(Invocation invocation) {
-        JsonNode overview = invocation.client().get("/overview");
+    private static void printRuntimeVersion(Invocation call) {
+        JsonNode overview = call.client().get("/overview");
         printValue(
-                invocation,
-                "Asking node " + invocation.node() + " for its Erlang/OTP version...",
-                overview.path(invocation.has("details") ? "erlang_full_version" : "erlang_version")
+                call,
+                "Asking node " + call.node() + " for its Erlang/OTP version...",
+                overview.path(call.has("details") ? "erlang_full_version" : "erlang_version")
                         .asString(""));
     }
 
-    private static void printPeers(Invocation invocation) {
-        List<String> names = invocation.client().get("/nodes").values().stream()
+    private static void printPeers(Invocation call) {
+        List<String> names = call.client().get("/nodes").values().stream()
                 .map(node -> node.path("name").asString(""))
                 .toList();
-        invocation.printInfo("Discovering peers nodes ...");
-        invocation.printResult(
+        call.printInfo("Discovering peers nodes ...");
+        call.printResult(
                 String.join("\n", names), ValueFormatter.newObject().set("nodes", ValueFormatter.toNode(names)));
     }
 
-    private static void resolve(Invocation invocation) {
-        boolean isIpv6 = "ipv6".equalsIgnoreCase(invocation.option("address-family"));
+    private static void resolve(Invocation call) {
+        boolean isIpv6 = "ipv6".equalsIgnoreCase(call.option("address-family"));
         String family = isIpv6 ? "IPv6" : "IPv4";
-        invocation.printInfo("Resolving hostname " + invocation.argument(0) + " to " + family + " addresses...");
+        call.printInfo("Resolving hostname " + call.arg(0) + " to " + family + " addresses...");
         List<String> addresses;
         try {
-            addresses = Arrays.stream(InetAddress.getAllByName(invocation.argument(0)))
+            addresses = Arrays.stream(InetAddress.getAllByName(call.arg(0)))
                     .map(InetAddress::getHostAddress)
                     .filter(address -> address.contains(":") == isIpv6)
                     .toList();
@@ -196,10 +194,10 @@ final class SupportVerbs {
         if (addresses.isEmpty()) {
             throw CtlException.error(CtlException.DATA_ERROR, "Hostname does not resolve to an " + family + " address");
         }
-        invocation.printResult(
+        call.printResult(
                 String.join("\n", addresses),
-                HealthVerbs.okResult(invocation)
-                        .put("hostname", invocation.argument(0))
+                HealthVerbs.okResult(call)
+                        .put("hostname", call.arg(0))
                         .put("address_family", family)
                         .set("addresses", ValueFormatter.toNode(addresses)));
     }

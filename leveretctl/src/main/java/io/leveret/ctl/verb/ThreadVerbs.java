@@ -53,55 +53,52 @@ final class ThreadVerbs {
                                 "runtime_thread_stats",
                                 Group.RUNTIME,
                                 "Samples the CPU use of each thread",
-                                ThreadVerbs::printStatistics)
+                                ThreadVerbs::printStats)
                         .withOptions(SAMPLE_INTERVAL));
     }
 
-    private static Map<Long, JsonNode> sample(Invocation invocation) {
+    private static Map<Long, JsonNode> sample(Invocation call) {
         Map<Long, JsonNode> byId = new TreeMap<>();
-        invocation
-                .client()
+        call.client()
                 .get("/node/threads")
-                .forEach(element -> byId.put(element.path("id").asLong(0), element));
+                .forEach(thread -> byId.put(thread.path("id").asLong(0), thread));
         return byId;
     }
 
-    private static void printStatistics(Invocation invocation) {
-        int seconds = invocation.positiveIntOption("sample-interval", SAMPLE_SECONDS);
-        invocation.printInfo(
-                "Will collect runtime thread stats on " + invocation.node() + " for " + seconds + " seconds...");
-        sampleBusiestThreads(invocation, seconds, Integer.MAX_VALUE).printList();
+    private static void printStats(Invocation call) {
+        int seconds = call.positiveIntOption("sample-interval", SAMPLE_SECONDS);
+        call.printInfo("Will collect runtime thread stats on " + call.node() + " for " + seconds + " seconds...");
+        sampleBusiestThreads(call, seconds, Integer.MAX_VALUE).printList();
     }
 
-    private static void observe(Invocation invocation) {
-        int interval = invocation.positiveIntOption("interval", SAMPLE_SECONDS);
+    private static void observe(Invocation call) {
+        int interval = call.positiveIntOption("interval", SAMPLE_SECONDS);
         // The first sample is short, so that the first screen appears quickly.
-        for (int seconds = 1; !invocation.out().checkError(); seconds = interval) {
-            Listing threads = sampleBusiestThreads(invocation, seconds, ROWS_ON_SCREEN);
-            if (invocation.isVerbose()) {
-                invocation.out().print(CLEAR_SCREEN);
+        for (int seconds = 1; !call.out().checkError(); seconds = interval) {
+            Listing threads = sampleBusiestThreads(call, seconds, ROWS_ON_SCREEN);
+            if (call.isVerbose()) {
+                call.out().print(CLEAR_SCREEN);
             }
-            invocation.printInfo(
-                    "Node " + invocation.node() + " is " + invocation.client().state() + ". Ctrl-C ends this view.");
+            call.printInfo("Node " + call.node() + " is " + call.client().state() + ". Ctrl-C ends this view.");
             threads.printList();
         }
     }
 
-    private static Listing sampleBusiestThreads(Invocation invocation, int seconds, int maxRows) {
-        Map<Long, JsonNode> before = sample(invocation);
+    private static Listing sampleBusiestThreads(Invocation call, int seconds, int maxRows) {
+        Map<Long, JsonNode> before = sample(call);
         long start = System.nanoTime();
         Await.sleepSeconds(seconds);
-        Map<Long, JsonNode> after = sample(invocation);
+        Map<Long, JsonNode> after = sample(call);
         double elapsed = System.nanoTime() - start;
         ToLongFunction<Long> cpuNanosUsed = id -> Math.max(0, cpuNanos(after.get(id)) - cpuNanos(before.get(id)));
-        Listing listing = new Listing(invocation, List.of("cpu_percent", "state", "name"));
+        Listing listing = new Listing(call, List.of("cpu_percent", "state", "name"));
         after.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey(
                         Comparator.comparingLong(cpuNanosUsed).reversed()))
                 .limit(maxRows)
                 .forEach(entry -> listing.add(Map.of(
                         "cpu_percent",
-                                ValueFormatter.NODE_FACTORY.numberNode(
+                                ValueFormatter.NODES.numberNode(
                                         Math.round(1000 * cpuNanosUsed.applyAsLong(entry.getKey()) / elapsed) / 10.0),
                         "state", entry.getValue().path("state"),
                         "name", entry.getValue().path("name"))));
@@ -112,18 +109,18 @@ final class ThreadVerbs {
         return thread == null ? 0 : thread.path("nanos").asLong(0);
     }
 
-    private static void printStuckThreads(Invocation invocation) {
-        int seconds = invocation.positiveIntOption("sample-interval", SAMPLE_SECONDS);
-        Map<Long, JsonNode> suspects = sample(invocation);
-        invocation.printInfo("Asking node " + invocation.node() + " to detect potentially stuck threads...");
-        invocation.printInfo("There are " + suspects.size() + " threads.");
+    private static void printStuckThreads(Invocation call) {
+        int seconds = call.positiveIntOption("sample-interval", SAMPLE_SECONDS);
+        Map<Long, JsonNode> suspects = sample(call);
+        call.printInfo("Asking node " + call.node() + " to detect potentially stuck threads...");
+        call.printInfo("There are " + suspects.size() + " threads.");
         suspects.values().removeIf(thread -> !hasWork(thread));
         Await.until(seconds, () -> {
-            Map<Long, JsonNode> current = sample(invocation);
+            Map<Long, JsonNode> current = sample(call);
             suspects.entrySet()
                     .removeIf(entry -> !entry.getValue()
                             .path("stack")
-                            .equals(current.getOrDefault(entry.getKey(), ValueFormatter.NODE_FACTORY.missingNode())
+                            .equals(current.getOrDefault(entry.getKey(), ValueFormatter.NODES.missingNode())
                                     .path("stack")));
             return suspects.isEmpty();
         });
@@ -138,8 +135,7 @@ final class ThreadVerbs {
                     .append(state);
             thread.path("stack").forEach(frame -> text.append("\n\tat ").append(frame.asString("")));
         }
-        invocation.printResult(
-                text.toString(), ValueFormatter.NODE_FACTORY.arrayNode().addAll(suspects.values()));
+        call.printResult(text.toString(), ValueFormatter.NODES.arrayNode().addAll(suspects.values()));
     }
 
     /** Returns whether the thread has work. Most waiting threads are idle, but an event loop must never wait. */

@@ -19,8 +19,8 @@ final class ThresholdVerbs {
                         "activate_free_disk_space_monitoring",
                         Group.MONITORING,
                         "Has no effect: free disk space is always monitored",
-                        invocation -> {
-                            invocation.announce("Node " + invocation.node() + " always monitors its free disk space");
+                        call -> {
+                            call.announce("Node " + call.node() + " always monitors its free disk space");
                         }),
                 Verb.of(
                                 "set_disk_free_limit",
@@ -36,56 +36,40 @@ final class ThresholdVerbs {
                         .withArguments("<fraction> | absolute <value>", 1, 2));
     }
 
-    private static void setMemory(Invocation invocation) {
-        if (invocation.argument(0).equals("absolute")) {
-            if (invocation.arguments().size() < 2) {
+    private static void setMemory(Invocation call) {
+        if (call.arg(0).equals("absolute")) {
+            if (call.args().size() < 2) {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
-            long bytes = parseBytes(invocation.argument(1));
-            setLimit(
-                    invocation,
-                    "memory threshold",
-                    "/node/memory-limit",
-                    invocation.argument(1) + " bytes",
-                    Map.of("bytes", bytes));
+            long bytes = parseBytes(call.arg(1));
+            setLimit(call, "memory threshold", "/node/memory-limit", call.arg(1) + " bytes", Map.of("bytes", bytes));
             return;
         }
-        double fraction = parseFraction(invocation.argument(0));
-        setLimit(
-                invocation,
-                "memory threshold",
-                "/node/memory-limit",
-                invocation.argument(0),
-                Map.of("fraction", fraction));
+        double fraction = parseFraction(call.arg(0));
+        setLimit(call, "memory threshold", "/node/memory-limit", call.arg(0), Map.of("fraction", fraction));
     }
 
-    private static void setDisk(Invocation invocation) {
-        if (invocation.argument(0).equals("mem_relative")) {
-            if (invocation.arguments().size() < 2) {
+    private static void setDisk(Invocation call) {
+        if (call.arg(0).equals("mem_relative")) {
+            if (call.args().size() < 2) {
                 throw new UsageException("Error (argument validation): not enough arguments.");
             }
-            double multiplier = parseNumber(invocation.argument(1));
+            double multiplier = parseNumber(call.arg(1));
             setLimit(
-                    invocation,
+                    call,
                     "disk free limit",
                     "/node/disk-limit",
-                    invocation.argument(1) + " times the total RAM",
+                    call.arg(1) + " times the total RAM",
                     Map.of("fraction", multiplier));
             return;
         }
-        long bytes = parseBytes(invocation.argument(0));
-        setLimit(
-                invocation,
-                "disk free limit",
-                "/node/disk-limit",
-                invocation.argument(0) + " bytes",
-                Map.of("bytes", bytes));
+        long bytes = parseBytes(call.arg(0));
+        setLimit(call, "disk free limit", "/node/disk-limit", call.arg(0) + " bytes", Map.of("bytes", bytes));
     }
 
-    private static void setLimit(
-            Invocation invocation, String label, String path, String value, Map<String, Number> body) {
-        invocation.announce("Setting " + label + " on " + invocation.node() + " to " + value + " ...");
-        invocation.call("PUT", path, body);
+    private static void setLimit(Invocation call, String label, String path, String value, Map<String, Number> body) {
+        call.announce("Setting " + label + " on " + call.node() + " to " + value + " ...");
+        call.call("PUT", path, body);
     }
 
     private static double parseFraction(String text) {

@@ -33,19 +33,19 @@ final class TimelineVerbs {
                                 "--kind", "<kind>", "Lists only one kind of object, such as policy, user or node")));
     }
 
-    private static void list(Invocation invocation) {
-        String query = "last=" + PercentEncoding.encode(invocation.options().getOrDefault("last", DEFAULT_COUNT))
-                + "&kind=" + PercentEncoding.encode(invocation.options().getOrDefault("kind", ""));
-        ControlClient.NodeResponse response = invocation.request("GET", "/timeline?" + query, null);
+    private static void list(Invocation call) {
+        String query = "last=" + PercentEncoding.encode(call.options().getOrDefault("last", DEFAULT_COUNT)) + "&kind="
+                + PercentEncoding.encode(call.options().getOrDefault("kind", ""));
+        ControlClient.Response response = call.request("GET", "/timeline?" + query, null);
         if (response.isMissing()) {
             throw CtlException.error(
-                    CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + invocation.node());
+                    CtlException.UNAVAILABLE, "timeline needs Leveret 1.1.0 or later on " + call.node());
         }
-        ArrayNode entries = ValueFormatter.NODE_FACTORY.arrayNode();
-        for (JsonNode element : ControlClient.requireOk(response).body()) {
-            entries.insert(0, element);
+        ArrayNode entries = ValueFormatter.NODES.arrayNode();
+        for (JsonNode entry : ControlClient.requireOk(response).body()) {
+            entries.insert(0, entry);
         }
-        invocation.printInfo("Listing the timeline of the cluster ...");
-        new Listing(invocation, COLUMNS).addAll(entries).printStream();
+        call.printInfo("Listing the timeline of the cluster ...");
+        new Listing(call, COLUMNS).addAll(entries).printStream();
     }
 }

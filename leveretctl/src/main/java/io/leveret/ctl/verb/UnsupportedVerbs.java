@@ -44,15 +44,15 @@ final class UnsupportedVerbs {
     /** Creates a command that lists the algorithms of {@code encode} and {@code decode}. The list is empty. */
     private static Verb emptyAlgorithmListVerb(String name, String kind) {
         String summary = "Lists the " + kind + " of 'encode' and 'decode': there are none";
-        return Verb.of(name, Group.CONFIGURATION, summary, invocation -> {
-            invocation.printInfo("Listing supported " + kind + " ...");
-            invocation.print("[]");
+        return Verb.of(name, Group.CONFIGURATION, summary, call -> {
+            call.printInfo("Listing supported " + kind + " ...");
+            call.print("[]");
         });
     }
 
     private static void add(List<Verb> verbs, String reason, String... names) {
         for (String name : names) {
-            verbs.add(Verb.of(name, Group.UNSUPPORTED, reason, invocation -> refuse(reason))
+            verbs.add(Verb.of(name, Group.UNSUPPORTED, reason, call -> refuse(reason))
                     .withArguments("", 0, Verb.ANY_NUMBER));
         }
     }

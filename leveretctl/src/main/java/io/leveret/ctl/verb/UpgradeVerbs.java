@@ -1,6 +1,6 @@
 package io.leveret.ctl.verb;
 
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Await;
 import io.leveret.ctl.command.Group;
@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 /** The commands of rabbitmq-upgrade, for scripts that perform a rolling restart. */
 final class UpgradeVerbs {
     private static final int AWAIT_SECONDS = 120;
-    private static final String MAINTENANCE_PATH = "/node/maintenance";
+    private static final String PATH = "/node/maintenance";
 
     private UpgradeVerbs() {}
 
@@ -38,16 +38,16 @@ final class UpgradeVerbs {
                         "await_online_quorum_plus_one",
                         Group.UPGRADE,
                         "Waits until the cluster and its queues keep their quorum without the node",
-                        invocation -> awaitHealthCheck(
-                                invocation,
+                        call -> awaitHealthCheck(
+                                call,
                                 "a quorum + 1 of nodes to be online for all quorum queues",
                                 "node-is-quorum-critical")),
                 Verb.of(
                         "await_online_synchronized_mirror",
                         Group.UPGRADE,
                         "Waits until every mirrored queue of the node has a mirror in sync on another node",
-                        invocation -> awaitHealthCheck(
-                                invocation,
+                        call -> awaitHealthCheck(
+                                call,
                                 "a synchronised mirror be online for all classic mirrored queues",
                                 "node-is-mirror-sync-critical")),
                 Verb.of(
@@ -61,59 +61,53 @@ final class UpgradeVerbs {
      * Waits until a health check passes. A permanent failure, such as in a two-node cluster, only causes a warning,
      * because waiting would not make the stop safer and the script should continue.
      */
-    private static void awaitHealthCheck(Invocation invocation, String condition, String check) {
-        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
-        boolean isSingleNode = invocation.client().get("/nodes").size() == 1;
-        invocation.printInfo("Will wait for " + condition + " for " + seconds + " seconds...");
+    private static void awaitHealthCheck(Invocation call, String condition, String check) {
+        int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
+        boolean isSingleNode = call.client().get("/nodes").size() == 1;
+        call.printInfo("Will wait for " + condition + " for " + seconds + " seconds...");
         if (isSingleNode) {
-            invocation.printResult(
+            call.printResult(
                     "Target node seems to be the only one in a single node cluster, the command does not apply",
                     ValueFormatter.newObject()
                             .put("message", "Target node is the only one in its cluster, the check does not apply")
                             .put("result", "ok"));
             return;
         }
-        NodeResponse response =
-                Await.retry(seconds, () -> HealthVerbs.runCheck(invocation, check), UpgradeVerbs::isFinal);
+        Response response = Await.retry(seconds, () -> HealthVerbs.runCheck(call, check), UpgradeVerbs::isFinal);
         if (!isFinal(response)) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
-                    "After " + seconds + " seconds it is still not safe to stop node " + invocation.node() + ". "
+                    "After " + seconds + " seconds it is still not safe to stop node " + call.node() + ". "
                             + HealthVerbs.describeFailure(response));
         }
         if (!response.isOk()) {
             String warning = "Warning: waiting does not help. " + HealthVerbs.describeFailure(response);
-            invocation.printResult(
+            call.printResult(
                     warning, ValueFormatter.newObject().put("message", warning).put("result", "ok"));
-        } else if (invocation.isJson()) {
-            invocation.print("{\"result\":\"ok\"}");
+        } else if (call.isJson()) {
+            call.print("{\"result\":\"ok\"}");
         }
     }
 
-    private static boolean isFinal(NodeResponse response) {
+    private static boolean isFinal(Response response) {
         return response.isOk() || response.body().path("lasting").asBoolean(false);
     }
 
     /** Whether the node is in maintenance mode. */
-    static boolean isDrained(Invocation invocation) {
-        return invocation
-                .request("GET", MAINTENANCE_PATH, null)
-                .body()
-                .path("draining")
-                .asBoolean(false);
+    static boolean isDrained(Invocation call) {
+        return call.request("GET", PATH, null).body().path("draining").asBoolean(false);
     }
 
-    private static void drain(Invocation invocation) {
-        invocation.printInfo("Will put node " + invocation.node()
+    private static void drain(Invocation call) {
+        call.printInfo("Will put node " + call.node()
                 + " into maintenance mode. The node will no longer serve any client traffic!");
-        String path = MAINTENANCE_PATH + (invocation.has("sync") ? "?sync=true" : "");
-        setMaintenance(invocation, "PUT", path);
-        NodeResponse networkCheck = invocation.request("GET", "/health/checks/network-partitions", null);
-        SafetyVerbs.networkProblems(networkCheck.body()).forEach(invocation::warn);
-        int seconds = Await.timeoutSeconds(invocation, AWAIT_SECONDS);
-        Await.until(
-                seconds, () -> describeRemaining(invocation.client().get(path)).isEmpty());
-        JsonNode progress = invocation.client().get(path);
+        String path = PATH + (call.has("sync") ? "?sync=true" : "");
+        setMaintenance(call, "PUT", path);
+        Response networkCheck = call.request("GET", "/health/checks/network-partitions", null);
+        SafetyVerbs.networkProblems(networkCheck.body()).forEach(call::warn);
+        int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
+        Await.until(seconds, () -> describeRemaining(call.client().get(path)).isEmpty());
+        JsonNode progress = call.client().get(path);
         if (!describeRemaining(progress).isEmpty()) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
@@ -121,7 +115,7 @@ final class UpgradeVerbs {
                             + ". It continues to drain: run 'drain' again to wait longer, or 'revive'.");
         }
         progress.path("staying")
-                .forEach(queue -> invocation.printInfo(
+                .forEach(queue -> call.printInfo(
                         "Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
     }
 
@@ -132,18 +126,18 @@ final class UpgradeVerbs {
                 .collect(Collectors.joining(", "));
     }
 
-    private static void revive(Invocation invocation) {
-        invocation.printInfo("Will put node " + invocation.node() + " back into regular operating mode.");
-        setMaintenance(invocation, "DELETE", MAINTENANCE_PATH);
+    private static void revive(Invocation call) {
+        call.printInfo("Will put node " + call.node() + " back into regular operating mode.");
+        setMaintenance(call, "DELETE", PATH);
     }
 
-    private static void setMaintenance(Invocation invocation, String method, String path) {
-        invocation.call(method, path, null);
+    private static void setMaintenance(Invocation call, String method, String path) {
+        call.call(method, path, null);
     }
 
-    private static void rebalance(Invocation invocation) {
-        invocation.announce("Executing post upgrade tasks...");
-        invocation.printInfo("Rebalancing queue masters...");
-        QueueOperationWaiter.rebalance(invocation, "");
+    private static void rebalance(Invocation call) {
+        call.announce("Executing post upgrade tasks...");
+        call.printInfo("Rebalancing queue masters...");
+        QueueOperationWaiter.rebalance(call, "");
     }
 }

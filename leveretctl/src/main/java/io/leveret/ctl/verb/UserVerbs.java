@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.Group;
@@ -43,8 +43,7 @@ final class UserVerbs {
                                 "hash_password",
                                 Group.USERS,
                                 "Hashes a password, for a definitions file. Needs no node",
-                                invocation -> invocation.printResult(
-                                        SaltedHash.of(readPassword(invocation, 0), new SecureRandom())))
+                                call -> call.printResult(SaltedHash.of(readPassword(call, 0), new SecureRandom())))
                         .withArguments("[<password>]", 0, 1),
                 Verb.of(
                                 "authenticate_user",
@@ -79,28 +78,28 @@ final class UserVerbs {
                         .withArguments("<username> <tag> [...]", 1, Verb.ANY_NUMBER));
     }
 
-    private static String path(Invocation invocation) {
-        return PercentEncoding.path("users", invocation.argument(0));
+    private static String path(Invocation call) {
+        return PercentEncoding.path("users", call.arg(0));
     }
 
-    private static @Nullable JsonNode fetchUser(Invocation invocation) {
-        NodeResponse response = invocation.request("GET", path(invocation), null);
+    private static @Nullable JsonNode fetchUser(Invocation call) {
+        Response response = call.request("GET", path(call), null);
         return response.isMissing() ? null : ControlClient.requireOk(response).body();
     }
 
-    private static JsonNode requireExisting(Invocation invocation, @Nullable JsonNode user) {
+    private static JsonNode requireExisting(Invocation call, @Nullable JsonNode user) {
         if (user == null) {
-            throw CtlException.error(CtlException.NO_USER, "User \"" + invocation.argument(0) + "\" does not exist");
+            throw CtlException.error(CtlException.NO_USER, "User \"" + call.arg(0) + "\" does not exist");
         }
         return user;
     }
 
     /** Returns the password from the given argument, or reads it from standard input if that is absent. */
-    private static String readPassword(Invocation invocation, int index) {
-        if (invocation.arguments().size() > index) {
-            return invocation.argument(index);
+    private static String readPassword(Invocation call, int index) {
+        if (call.args().size() > index) {
+            return call.arg(index);
         }
-        invocation.printInfo("Password: ");
+        call.printInfo("Password: ");
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
             return line == null ? "" : line;
@@ -109,22 +108,22 @@ final class UserVerbs {
         }
     }
 
-    private static void add(Invocation invocation) {
-        if (invocation.argument(0).isEmpty()) {
+    private static void add(Invocation call) {
+        if (call.arg(0).isEmpty()) {
             throw UsageException.badArgument("user cannot be an empty string");
         }
-        JsonNode user = fetchUser(invocation);
-        invocation.printInfo("Adding user \"" + invocation.argument(0) + "\" ...");
+        JsonNode user = fetchUser(call);
+        call.printInfo("Adding user \"" + call.arg(0) + "\" ...");
         if (user != null) {
-            throw CtlException.error(CtlException.SOFTWARE, "User \"" + invocation.argument(0) + "\" already exists");
+            throw CtlException.error(CtlException.SOFTWARE, "User \"" + call.arg(0) + "\" already exists");
         }
-        String password = readPassword(invocation, 1);
-        ObjectNode body = invocation.has("pre-hashed-password")
+        String password = readPassword(call, 1);
+        ObjectNode body = call.has("pre-hashed-password")
                 ? ValueFormatter.newObject().put("password_hash", password)
                 : passwordBody(password);
-        putUser(invocation, body.set("tags", ValueFormatter.NODE_FACTORY.arrayNode()));
-        invocation.printInfo("Done. Don't forget to grant the user permissions to some virtual hosts! See '"
-                + invocation.program() + " help set_permissions' to learn more.");
+        putUser(call, body.set("tags", ValueFormatter.NODES.arrayNode()));
+        call.printInfo("Done. Don't forget to grant the user permissions to some virtual hosts! See '" + call.program()
+                + " help set_permissions' to learn more.");
     }
 
     private static ObjectNode passwordBody(String password) {
@@ -133,29 +132,29 @@ final class UserVerbs {
         return password.isEmpty() ? body.put("password_hash", "") : body.put("password", password);
     }
 
-    private static void putUser(Invocation invocation, JsonNode body) {
-        invocation.call("PUT", path(invocation), body);
+    private static void putUser(Invocation call, JsonNode body) {
+        call.call("PUT", path(call), body);
     }
 
-    private static void authenticate(Invocation invocation) {
-        invocation.client().get("/node");
-        String user = invocation.argument(0);
-        invocation.printInfo("Authenticating user \"" + user + "\" ...");
-        if (verifyCredentials(invocation, user, readPassword(invocation, 1)) == null) {
+    private static void authenticate(Invocation call) {
+        call.client().get("/node");
+        String user = call.arg(0);
+        call.printInfo("Authenticating user \"" + user + "\" ...");
+        if (verifyCredentials(call, user, readPassword(call, 1)) == null) {
             throw CtlException.error(
                     CtlException.DATA_ERROR,
                     "Error: failed to authenticate user \"" + user + "\"\nuser '" + user + "' - invalid credentials");
         }
-        if (invocation.isJson()) {
-            invocation.printResult("Success");
+        if (call.isJson()) {
+            call.printResult("Success");
         }
-        invocation.printOutcome("Success");
+        call.printOutcome("Success");
     }
 
     /** Returns the user, or null for wrong credentials. Throws if they cannot be verified, e.g. when throttled. */
-    static @Nullable JsonNode verifyCredentials(Invocation invocation, String user, String password) {
-        NodeResponse response =
-                invocation.request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
+    static @Nullable JsonNode verifyCredentials(Invocation call, String user, String password) {
+        Response response =
+                call.request("POST", "/authenticate?by=operator&with=password", credentials(user, password));
         return response.status() == 401
                 ? null
                 : ControlClient.requireOk(response).body();
@@ -169,79 +168,72 @@ final class UserVerbs {
                 .put("peer_host", "127.0.0.1");
     }
 
-    private static void changePassword(Invocation invocation) {
-        JsonNode user = fetchUser(invocation);
-        invocation.printInfo("Changing password for user \"" + invocation.argument(0) + "\" ...");
+    private static void changePassword(Invocation call) {
+        JsonNode user = fetchUser(call);
+        call.printInfo("Changing password for user \"" + call.arg(0) + "\" ...");
         putUser(
-                invocation,
-                passwordBody(readPassword(invocation, 1))
-                        .set("tags", requireExisting(invocation, user).path("tags")));
+                call,
+                passwordBody(readPassword(call, 1))
+                        .set("tags", requireExisting(call, user).path("tags")));
     }
 
-    private static void clearPassword(Invocation invocation) {
-        JsonNode user = fetchUser(invocation);
-        invocation.printInfo("Clearing password for user \"" + invocation.argument(0) + "\" ...");
-        putUser(
-                invocation,
-                passwordBody("").set("tags", requireExisting(invocation, user).path("tags")));
+    private static void clearPassword(Invocation call) {
+        JsonNode user = fetchUser(call);
+        call.printInfo("Clearing password for user \"" + call.arg(0) + "\" ...");
+        putUser(call, passwordBody("").set("tags", requireExisting(call, user).path("tags")));
     }
 
-    private static void setTags(Invocation invocation) {
-        JsonNode user = fetchUser(invocation);
-        List<String> tags =
-                invocation.arguments().subList(1, invocation.arguments().size());
-        invocation.printInfo(
-                "Setting tags for user \"" + invocation.argument(0) + "\" to [" + String.join(", ", tags) + "] ...");
+    private static void setTags(Invocation call) {
+        JsonNode user = fetchUser(call);
+        List<String> tags = call.args().subList(1, call.args().size());
+        call.printInfo("Setting tags for user \"" + call.arg(0) + "\" to [" + String.join(", ", tags) + "] ...");
         ObjectNode body = ValueFormatter.newObject();
-        body.set("password_hash", requireExisting(invocation, user).path("password_hash"));
-        body.set("hashing_algorithm", requireExisting(invocation, user).path("hashing_algorithm"));
+        body.set("password_hash", requireExisting(call, user).path("password_hash"));
+        body.set("hashing_algorithm", requireExisting(call, user).path("hashing_algorithm"));
         body.set("tags", ValueFormatter.toNode(tags));
-        putUser(invocation, body);
+        putUser(call, body);
     }
 
-    private static void delete(Invocation invocation) {
-        invocation.announce("Deleting user \"" + invocation.argument(0) + "\" ...");
-        invocation
-                .request("DELETE", path(invocation), null)
-                .bodyOrThrow(CtlException.error(
-                        CtlException.NO_USER, "User \"" + invocation.argument(0) + "\" does not exist"));
+    private static void delete(Invocation call) {
+        call.announce("Deleting user \"" + call.arg(0) + "\" ...");
+        call.request("DELETE", path(call), null)
+                .bodyOrThrow(CtlException.error(CtlException.NO_USER, "User \"" + call.arg(0) + "\" does not exist"));
     }
 
-    private static void list(Invocation invocation) {
-        JsonNode users = invocation.client().get("/users");
-        invocation.printInfo("Listing users ...");
-        Listing listing = new Listing(invocation, List.of("user", "tags"));
+    private static void list(Invocation call) {
+        JsonNode users = call.client().get("/users");
+        call.printInfo("Listing users ...");
+        Listing listing = new Listing(call, List.of("user", "tags"));
         users.forEach(user -> listing.add(Map.of("user", user.path("name"), "tags", user.path("tags"))));
         listing.printStream();
     }
 
-    private static void listLimits(Invocation invocation) {
-        if (invocation.has("global")) {
-            JsonNode limits = invocation.client().get("/user-limits");
-            invocation.printInfo("Listing limits for all users ...");
-            Listing listing = new Listing(invocation, List.of("user", "limits"));
+    private static void listLimits(Invocation call) {
+        if (call.has("global")) {
+            JsonNode limits = call.client().get("/user-limits");
+            call.printInfo("Listing limits for all users ...");
+            Listing listing = new Listing(call, List.of("user", "limits"));
             limits.forEach(listing::addWithJsonValue);
             listing.printList();
             return;
         }
-        String user = invocation.options().getOrDefault("user", "guest");
-        NodeResponse response = invocation.request("GET", PercentEncoding.path("user-limits", user), null);
-        invocation.printInfo("Listing limits for user \"" + user + "\" ...");
+        String user = call.options().getOrDefault("user", "guest");
+        Response response = call.request("GET", PercentEncoding.path("user-limits", user), null);
+        call.printInfo("Listing limits for user \"" + user + "\" ...");
         JsonNode first = response.bodyOrThrow(noSuchUser(user)).path(0);
-        invocation.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
+        call.print(first.has("value") ? ValueFormatter.sortedJson(first.path("value")) : "{}");
     }
 
     static CtlException noSuchUser(String user) {
         return CtlException.error(CtlException.UNAVAILABLE, "{:no_such_user, \"" + user + "\"}");
     }
 
-    private static void setLimits(Invocation invocation) {
-        invocation.announce("Setting user limits to \"" + invocation.argument(1) + "\" for user \""
-                + invocation.argument(0) + "\" ...");
-        JsonNode limits = PolicyVerbs.parseJson(invocation.argument(1));
-        List<String> supportedLimits = List.of("max-connections", "max-channels");
+    private static void setLimits(Invocation call) {
+        call.announce("Setting user limits to \"" + call.arg(1) + "\" for user \"" + call.arg(0) + "\" ...");
+        JsonNode limits = PolicyVerbs.parseJson(call.arg(1));
+        List<String> supported = List.of("max-connections", "max-channels");
         limits.properties().stream()
-                .filter(entry -> !supportedLimits.contains(entry.getKey()))
+                .filter(entry -> !supported.contains(entry.getKey()))
                 .findFirst()
                 .ifPresent(entry -> {
                     throw CtlException.error(
@@ -249,26 +241,25 @@ final class UserVerbs {
                             "Unrecognised terms [{<<\"" + entry.getKey() + "\">>," + entry.getValue()
                                     + "}] in user-limits");
                 });
-        if (fetchUser(invocation) == null) {
-            throw noSuchUser(invocation.argument(0));
+        if (fetchUser(call) == null) {
+            throw noSuchUser(call.arg(0));
         }
         limits.properties().forEach(entry -> {
             ObjectNode body = ValueFormatter.newObject().set("value", entry.getValue());
-            NodeResponse response = invocation.request(
-                    "PUT", PercentEncoding.path("user-limits", invocation.argument(0), entry.getKey()), body);
+            Response response =
+                    call.request("PUT", PercentEncoding.path("user-limits", call.arg(0), entry.getKey()), body);
             ControlClient.requireOk(response);
         });
     }
 
-    private static void clearLimits(Invocation invocation) {
-        invocation.client().get("/node");
-        String user = invocation.argument(0);
-        boolean clearsAll = invocation.argument(1).equals("all");
-        invocation.printInfo("Clearing " + (clearsAll ? "all limits" : "\"" + invocation.argument(1) + "\" limit")
-                + " for user \"" + user + "\" ...");
-        for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(invocation.argument(1))) {
-            invocation
-                    .request("DELETE", PercentEncoding.path("user-limits", user, limit), null)
+    private static void clearLimits(Invocation call) {
+        call.client().get("/node");
+        String user = call.arg(0);
+        boolean clearsAll = call.arg(1).equals("all");
+        call.printInfo("Clearing " + (clearsAll ? "all limits" : "\"" + call.arg(1) + "\" limit") + " for user \""
+                + user + "\" ...");
+        for (String limit : clearsAll ? List.of("max-connections", "max-channels") : List.of(call.arg(1))) {
+            call.request("DELETE", PercentEncoding.path("user-limits", user, limit), null)
                     .requireOkOrMissing();
         }
     }

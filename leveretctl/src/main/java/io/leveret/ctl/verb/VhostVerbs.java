@@ -1,7 +1,7 @@
 package io.leveret.ctl.verb;
 
 import io.leveret.ctl.client.ControlClient;
-import io.leveret.ctl.client.ControlClient.NodeResponse;
+import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
@@ -53,8 +53,8 @@ final class VhostVerbs {
                         "reconcile_vhosts",
                         Group.VHOSTS,
                         "Has no effect: every virtual host runs on every node",
-                        invocation -> {
-                            invocation.announce("All virtual hosts run on all running nodes");
+                        call -> {
+                            call.announce("All virtual hosts run on all running nodes");
                         }),
                 Verb.of("clear_vhost_limits", Group.VHOSTS, "Clears virtual host limits", VhostVerbs::clearLimits)
                         .withOptions(Option.VHOST),
@@ -77,123 +77,113 @@ final class VhostVerbs {
                                 "trace_off",
                                 Group.VHOSTS,
                                 "Stops copying messages to the exchange amq.rabbitmq.trace",
-                                invocation -> trace(invocation, false))
+                                call -> trace(call, false))
                         .withOptions(Option.VHOST),
                 Verb.of(
                                 "trace_on",
                                 Group.VHOSTS,
                                 "Copies all messages that clients publish or get to the exchange amq.rabbitmq.trace",
-                                invocation -> trace(invocation, true))
+                                call -> trace(call, true))
                         .withOptions(Option.VHOST));
     }
 
-    private static void add(Invocation invocation) {
-        invocation.announce("Adding vhost \"" + invocation.argument(0) + "\" ...");
-        save(invocation);
+    private static void add(Invocation call) {
+        call.announce("Adding vhost \"" + call.arg(0) + "\" ...");
+        save(call);
     }
 
-    private static void update(Invocation invocation) {
-        NodeResponse existing = invocation.request("GET", PercentEncoding.path("vhosts", invocation.argument(0)), null);
-        invocation.printInfo("Updating metadata of vhost \"" + invocation.argument(0) + "\" ...");
+    private static void update(Invocation call) {
+        Response existing = call.request("GET", PercentEncoding.path("vhosts", call.arg(0)), null);
+        call.printInfo("Updating metadata of vhost \"" + call.arg(0) + "\" ...");
         if (existing.isMissing()) {
-            throw CtlException.noVhost(invocation.argument(0));
+            throw CtlException.noVhost(call.arg(0));
         }
-        save(invocation);
+        save(call);
     }
 
-    private static void save(Invocation invocation) {
+    private static void save(Invocation call) {
         ObjectNode body = ValueFormatter.newObject();
-        if (invocation.has("description")) {
-            body.put("description", invocation.option("description"));
+        if (call.has("description")) {
+            body.put("description", call.option("description"));
         }
-        if (invocation.has("default-queue-type")) {
-            body.put("default_queue_type", invocation.option("default-queue-type"));
+        if (call.has("default-queue-type")) {
+            body.put("default_queue_type", call.option("default-queue-type"));
         }
-        if (invocation.has("tags")) {
+        if (call.has("tags")) {
             body.set(
                     "tags",
-                    ValueFormatter.toNode(List.of(invocation
-                            .options()
-                            .getOrDefault("tags", "")
-                            .strip()
-                            .split("\\s*,\\s*"))));
+                    ValueFormatter.toNode(List.of(
+                            call.options().getOrDefault("tags", "").strip().split("\\s*,\\s*"))));
         }
-        invocation.call("PUT", PercentEncoding.path("vhosts", invocation.argument(0)), body);
+        call.call("PUT", PercentEncoding.path("vhosts", call.arg(0)), body);
     }
 
-    private static void delete(Invocation invocation) {
-        invocation.announce("Deleting vhost \"" + invocation.argument(0) + "\" ...");
-        invocation
-                .request("DELETE", PercentEncoding.path("vhosts", invocation.argument(0)), null)
-                .bodyOrThrow(CtlException.noVhost(invocation.argument(0)));
+    private static void delete(Invocation call) {
+        call.announce("Deleting vhost \"" + call.arg(0) + "\" ...");
+        call.request("DELETE", PercentEncoding.path("vhosts", call.arg(0)), null)
+                .bodyOrThrow(CtlException.noVhost(call.arg(0)));
     }
 
-    private static void trace(Invocation invocation, boolean isEnabled) {
-        invocation.printInfo(
-                (isEnabled ? "Starting" : "Stopping") + " tracing for vhost \"" + invocation.vhost() + "\" ...");
-        checkExists(invocation);
-        String path = PercentEncoding.path("vhosts", invocation.vhost());
-        invocation.call("PUT", path, ValueFormatter.newObject().put("tracing", isEnabled));
-        invocation.printOutcome("Trace " + (isEnabled ? "enabled" : "disabled") + " for vhost " + invocation.vhost());
+    private static void trace(Invocation call, boolean isEnabled) {
+        call.printInfo((isEnabled ? "Starting" : "Stopping") + " tracing for vhost \"" + call.vhost() + "\" ...");
+        checkExists(call);
+        String path = PercentEncoding.path("vhosts", call.vhost());
+        call.call("PUT", path, ValueFormatter.newObject().put("tracing", isEnabled));
+        call.printOutcome("Trace " + (isEnabled ? "enabled" : "disabled") + " for vhost " + call.vhost());
     }
 
-    private static void setTags(Invocation invocation) {
-        invocation.client().get("/node");
-        List<String> tags =
-                invocation.arguments().subList(1, invocation.arguments().size());
-        invocation.printInfo("Setting tags for virtual host \"" + invocation.argument(0) + "\" to ["
-                + String.join(", ", tags) + "] ...");
-        String path = PercentEncoding.path("vhosts", invocation.argument(0));
-        if (invocation.request("GET", path, null).isMissing()) {
-            throw CtlException.error(
-                    CtlException.DATA_ERROR, "Virtual host \"" + invocation.argument(0) + "\" does not exist");
+    private static void setTags(Invocation call) {
+        call.client().get("/node");
+        List<String> tags = call.args().subList(1, call.args().size());
+        call.printInfo(
+                "Setting tags for virtual host \"" + call.arg(0) + "\" to [" + String.join(", ", tags) + "] ...");
+        String path = PercentEncoding.path("vhosts", call.arg(0));
+        if (call.request("GET", path, null).isMissing()) {
+            throw CtlException.error(CtlException.DATA_ERROR, "Virtual host \"" + call.arg(0) + "\" does not exist");
         }
         JsonNode body = ValueFormatter.newObject().set("tags", ValueFormatter.toNode(tags));
-        invocation.call("PUT", path, body);
+        call.call("PUT", path, body);
     }
 
-    private static void list(Invocation invocation) {
-        List<String> columns = Listing.requestedColumns(invocation, List.of("name"), COLUMNS);
-        JsonNode vhosts = invocation.client().get("/vhosts?disable_stats=true");
-        invocation.printInfo("Listing vhosts ...");
-        new Listing(invocation, columns).addAll(vhosts).printStream();
+    private static void list(Invocation call) {
+        List<String> columns = Listing.requestedColumns(call, List.of("name"), COLUMNS);
+        JsonNode vhosts = call.client().get("/vhosts?disable_stats=true");
+        call.printInfo("Listing vhosts ...");
+        new Listing(call, columns).addAll(vhosts).printStream();
     }
 
-    static void checkExists(Invocation invocation) {
-        if (invocation
-                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
+    static void checkExists(Invocation call) {
+        if (call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing()) {
-            throw CtlException.noVhost(invocation.vhost());
+            throw CtlException.noVhost(call.vhost());
         }
     }
 
-    private static void listLimits(Invocation invocation) {
-        String path =
-                invocation.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", invocation.vhost());
-        NodeResponse response = invocation.request("GET", path, null);
-        invocation.printInfo(
-                invocation.has("global")
+    private static void listLimits(Invocation call) {
+        String path = call.has("global") ? "/vhost-limits" : PercentEncoding.path("vhost-limits", call.vhost());
+        Response response = call.request("GET", path, null);
+        call.printInfo(
+                call.has("global")
                         ? "Listing limits for all vhosts ..."
-                        : "Listing limits for vhost \"" + invocation.vhost() + "\" ...");
-        if (!invocation.has("global")) {
-            checkExists(invocation);
+                        : "Listing limits for vhost \"" + call.vhost() + "\" ...");
+        if (!call.has("global")) {
+            checkExists(call);
         }
         JsonNode limits = ControlClient.requireOk(response).body();
-        if (invocation.has("global") || invocation.isJson()) {
-            Listing listing = new Listing(invocation, List.of("vhost", "limits"));
+        if (call.has("global") || call.isJson()) {
+            Listing listing = new Listing(call, List.of("vhost", "limits"));
             limits.forEach(listing::addWithJsonValue);
             listing.printList();
             return;
         }
         JsonNode first = limits.path(0).path("value");
-        invocation.print(first.isObject() && !first.isEmpty() ? ValueFormatter.sortedJson(first) : "");
+        call.print(first.isObject() && !first.isEmpty() ? ValueFormatter.sortedJson(first) : "");
     }
 
-    private static void setLimits(Invocation invocation) {
-        invocation.announce("Setting vhost limits to \"" + invocation.argument(0) + "\" for vhost \""
-                + invocation.vhost() + "\" ...");
-        JsonNode limits = PolicyVerbs.parseJson(invocation.argument(0));
-        checkExists(invocation);
+    private static void setLimits(Invocation call) {
+        call.announce("Setting vhost limits to \"" + call.arg(0) + "\" for vhost \"" + call.vhost() + "\" ...");
+        JsonNode limits = PolicyVerbs.parseJson(call.arg(0));
+        checkExists(call);
         limits.properties().stream()
                 .filter(entry -> !LIMITS.contains(entry.getKey()))
                 .findFirst()
@@ -204,31 +194,29 @@ final class VhostVerbs {
                                     + entry.getValue() + "}] in limits\n");
                 });
         limits.properties()
-                .forEach(entry -> ControlClient.requireOk(invocation.request(
+                .forEach(entry -> ControlClient.requireOk(call.request(
                         "PUT",
-                        PercentEncoding.path("vhost-limits", invocation.vhost(), entry.getKey()),
+                        PercentEncoding.path("vhost-limits", call.vhost(), entry.getKey()),
                         ValueFormatter.newObject().set("value", entry.getValue()))));
     }
 
-    private static void clearLimits(Invocation invocation) {
-        invocation.announce("Clearing vhost \"" + invocation.vhost() + "\" limits ...");
+    private static void clearLimits(Invocation call) {
+        call.announce("Clearing vhost \"" + call.vhost() + "\" limits ...");
         for (String limit : LIMITS) {
-            invocation
-                    .request("DELETE", PercentEncoding.path("vhost-limits", invocation.vhost(), limit), null)
+            call.request("DELETE", PercentEncoding.path("vhost-limits", call.vhost(), limit), null)
                     .requireOkOrMissing();
         }
     }
 
-    private static void restartVhost(Invocation invocation) {
-        boolean isMissing = invocation
-                .request("GET", PercentEncoding.path("vhosts", invocation.vhost()), null)
+    private static void restartVhost(Invocation call) {
+        boolean isMissing = call.request("GET", PercentEncoding.path("vhosts", call.vhost()), null)
                 .isMissing();
-        String location = "'" + invocation.vhost() + "' on node '" + invocation.node() + "'";
-        invocation.printInfo("Trying to restart vhost " + location + " ...");
+        String location = "'" + call.vhost() + "' on node '" + call.node() + "'";
+        call.printInfo("Trying to restart vhost " + location + " ...");
         if (isMissing) {
             throw CtlException.error(
                     CtlException.SOFTWARE, "Failed to start vhost " + location + ": there is no such virtual host");
         }
-        invocation.print("Vhost '" + invocation.vhost() + "' is already running on node '" + invocation.node() + "'");
+        call.print("Vhost '" + call.vhost() + "' is already running on node '" + call.node() + "'");
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandLineParserTest {
-    private static CommandLineParser.ParsedCommandLine parse(String line) {
+    private static CommandLineParser.ParsedArgs parse(String line) {
         String[] words = line.split(" ");
         return CommandLineParser.parse(Verbs.find(CommandLineParser.findVerbName(words)), words);
     }
@@ -26,7 +26,7 @@ class CommandLineParserTest {
             })
     void optionsHaveSeveralSpellingsAndPlaces(String line) {
         assertThat(parse(line))
-                .isEqualTo(new CommandLineParser.ParsedCommandLine(List.of("-1"), Map.of("vhost", "a", "quiet", "")));
+                .isEqualTo(new CommandLineParser.ParsedArgs(List.of("-1"), Map.of("vhost", "a", "quiet", "")));
     }
 
     @Test

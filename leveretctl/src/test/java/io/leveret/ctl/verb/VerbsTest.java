@@ -19,7 +19,7 @@ class VerbsTest extends CtlTest {
             for (Option option : CommandLineParser.listedOptions(verb)) {
                 assertThat(help)
                         .as(verb.name())
-                        .contains(option.spellings())
+                        .contains(option.names())
                         .contains(option.description().replace(" ", ""));
             }
         }

@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
  */
 final class Bridge implements BridgeRun.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
-    private static final long MAX_RECONNECT_DELAY_SECONDS = 60;
+    private static final long MAX_DELAY_SECONDS = 60;
     /** Updated by {@link #updatePlan}. */
     private volatile BridgePlan plan;
 
@@ -48,7 +48,7 @@ final class Bridge implements BridgeRun.Owner {
 
     private @Nullable Cancellable reconnectTimer;
     private boolean isStopped;
-    private int consecutiveFailures;
+    private int failureStreak;
     private @Nullable String lastReason;
 
     private final Runnable consumersGoneCallback = this::recheckDemand;
@@ -64,7 +64,7 @@ final class Bridge implements BridgeRun.Owner {
         this.timers = timers;
         this.onCompleted = onCompleted;
         this.progress = new BridgeProgress(clock);
-        this.thread = new BlockingThread("bridge", this::handleUnexpectedFailure);
+        this.thread = new BlockingThread("bridge", this::handleError);
     }
 
     @Override
@@ -176,10 +176,10 @@ final class Bridge implements BridgeRun.Owner {
 
     /** Called when a task of this bridge has thrown on another thread. May be called from any thread. */
     void onUncaughtException(Throwable cause) {
-        thread.execute(() -> handleUnexpectedFailure(cause));
+        thread.execute(() -> handleError(cause));
     }
 
-    private void handleUnexpectedFailure(Throwable cause) {
+    private void handleError(Throwable cause) {
         LOG.error("{} failed unexpectedly", plan.displayName(), cause);
         BridgeRun current = run;
         if (current != null) {
@@ -206,13 +206,13 @@ final class Bridge implements BridgeRun.Owner {
         if (failedRun != run || isStopped) {
             return;
         }
-        consecutiveFailures = failedRun.hasTransferred() ? 1 : consecutiveFailures + 1;
+        failureStreak = failedRun.hasTransferred() ? 1 : failureStreak + 1;
         boolean isRepeated = reason.equals(lastReason);
         lastReason = reason;
         closeRun();
         progress.markTerminated(reason);
-        int initialDelaySeconds = plan.reconnectSeconds();
-        if (initialDelaySeconds == 0) {
+        int baseSeconds = plan.reconnectSeconds();
+        if (baseSeconds == 0) {
             LOG.warn(
                     "{} has stopped, and will not reconnect because its reconnect delay is 0: {}",
                     plan.displayName(),
@@ -220,10 +220,7 @@ final class Bridge implements BridgeRun.Owner {
             return;
         }
         long delaySeconds = Math.max(
-                initialDelaySeconds,
-                Math.min(
-                        MAX_RECONNECT_DELAY_SECONDS,
-                        (long) initialDelaySeconds << Math.min(consecutiveFailures - 1, 6)));
+                baseSeconds, Math.min(MAX_DELAY_SECONDS, (long) baseSeconds << Math.min(failureStreak - 1, 6)));
         // Log a repeated reason at debug level, because thousands of bridges may retry every minute.
         LOG.atLevel(isRepeated ? Level.DEBUG : Level.WARN)
                 .log("{} reconnects in {} s: {}", plan.displayName(), delaySeconds, reason);

@@ -43,10 +43,10 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
         if (plan == null || plan.isNodeLocal() || plan.colocatedQueue() != null || !image.isDraining(self)) {
             return null;
         }
-        List<ClusterNode> eligibleNodes = image.nodes().values().stream()
+        List<ClusterNode> eligible = image.nodes().values().stream()
                 .filter(node -> node.canHoldQueues() && !node.isDraining())
                 .toList();
-        return eligibleNodes.isEmpty() ? null : eligibleNodes.get(Math.floorMod(task.hashCode(), eligibleNodes.size()));
+        return eligible.isEmpty() ? null : eligible.get(Math.floorMod(task.hashCode(), eligible.size()));
     }
 
     boolean isOwnedLocally(String task, BridgePlan plan) {
@@ -63,7 +63,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
     }
 
     /** Distributes the unassigned bridges, and returns this node's share. Every node computes the same distribution. */
-    List<String> tasksToClaim(Map<String, BridgePlan> desiredPlans) {
+    List<String> tasksToClaim(Map<String, BridgePlan> plans) {
         Map<NodeName, Integer> counts = new TreeMap<>();
         for (ClusterNode node : image.nodes().values()) {
             if (node.canHoldQueues()) {
@@ -74,7 +74,7 @@ record BridgeAssignment(ClusterImage image, NodeName self, long boot) {
                 .forEach((task, owner) -> counts.computeIfPresent(
                         owner.node(), (name, count) -> ReplicaMove.isMoveTask(task) ? count : count + 1));
         List<String> claims = new ArrayList<>();
-        desiredPlans.forEach((task, plan) -> {
+        plans.forEach((task, plan) -> {
             if (plan.colocatedQueue() != null || image.tasks().containsKey(task)) {
                 return;
             } else if (plan.isNodeLocal()) {

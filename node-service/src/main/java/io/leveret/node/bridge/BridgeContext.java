@@ -14,7 +14,7 @@ interface BridgeContext {
     Target createTarget(BridgePlan plan, BrokerAddress address);
 
     /** Deletes the queue and other objects that a {@link SourceSpec.FederatedExchange} has declared at its source. */
-    void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange federated, BrokerAddress address)
+    void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange spec, BrokerAddress address)
             throws BridgeException;
 
     /** Imports the source's definitions if the plan requires it. Returns the failure reason, or null. */

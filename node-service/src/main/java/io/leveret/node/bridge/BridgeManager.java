@@ -61,7 +61,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
      *
      * @param maxMessageBytes the maximum message size; a larger message stays at the remote broker
      * @param memory the pool for the messages that bridges hold
-     * @param dataDirectory the data directory
+     * @param dataDir the data directory
      * @param executor an event loop
      */
     public record Dependencies(
@@ -70,12 +70,12 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
             Permissions permissions,
             int maxMessageBytes,
             MessagePool memory,
-            Path dataDirectory,
+            Path dataDir,
             SerialExecutor executor,
             NodeClock clock,
             Randomness randomness) {}
 
-    private final Dependencies dependencies;
+    private final Dependencies deps;
     private final List<Planner> planners;
     private final LocalBroker broker;
     private final SerialExecutor executor;
@@ -91,8 +91,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private final PlanningFailureLogger failureLog = new PlanningFailureLogger();
     private final AtomicBoolean isReconcileQueued = new AtomicBoolean();
     private final AtomicBoolean isReconcileScheduled = new AtomicBoolean();
-    private volatile RemoteDefinitionsImporter definitionsImporter =
-            (api, vhost) -> "this node cannot import definitions";
+    private volatile RemoteDefinitionsImporter importer = (api, vhost) -> "this node cannot import definitions";
     private boolean isServing;
     private volatile boolean hasPlannedBridges;
     private final LongAdder transferred = new LongAdder();
@@ -102,18 +101,18 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
 
     private @Nullable SortedMap<String, TaskOwner> lastTasks;
 
-    public BridgeManager(Dependencies dependencies, List<Planner> planners) {
-        this.dependencies = dependencies;
+    public BridgeManager(Dependencies deps, List<Planner> planners) {
+        this.deps = deps;
         this.planners = List.copyOf(planners);
-        this.executor = dependencies.executor();
-        this.connections = new RemoteConnections(dependencies.maxMessageBytes(), dependencies.clock());
-        this.spool = new Spool(dependencies.dataDirectory());
-        this.migrationSync = new PeriodicTaskRunner(executor, dependencies.clock());
+        this.executor = deps.executor();
+        this.connections = new RemoteConnections(deps.maxMessageBytes(), deps.clock());
+        this.spool = new Spool(deps.dataDir());
+        this.migrationSync = new PeriodicTaskRunner(executor, deps.clock());
         this.broker = new LocalBroker(
-                dependencies.vhosts(),
-                dependencies.permissions(),
+                deps.vhosts(),
+                deps.permissions(),
                 this::clusterName,
-                dependencies.store().localNode() + "/" + dependencies.store().boot(),
+                deps.store().localNode() + "/" + deps.store().boot(),
                 executor);
     }
 
@@ -187,17 +186,16 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     /** Sets the importer for the definitions of other clusters. Must be called before {@link #start}. */
-    public void setDefinitionsImporter(RemoteDefinitionsImporter importer) {
-        definitionsImporter = importer;
+    public void setDefinitionsImporter(RemoteDefinitionsImporter newImporter) {
+        importer = newImporter;
     }
 
     /** Starts running bridges. Called once this node serves clients. */
     public void start() {
         spool.clear();
-        dependencies.store().addListener((MetadataListener) this);
-        dependencies.store().addMajorityListener(this);
-        migrationSync.start(
-                () -> isServing && dependencies.store().image().internal().migration() != null);
+        deps.store().addListener((MetadataListener) this);
+        deps.store().addMajorityListener(this);
+        migrationSync.start(() -> isServing && deps.store().image().internal().migration() != null);
         setServing(true);
     }
 
@@ -263,15 +261,15 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         unplannedKinds = plans.failures().stream()
                 .map(failure -> failure.subject().bridgeKind())
                 .toList();
-        Map<String, BridgePlan> desiredPlans = plans.byTask();
-        hasPlannedBridges = !desiredPlans.isEmpty() || !image.tasks().isEmpty();
+        Map<String, BridgePlan> desired = plans.byTask();
+        hasPlannedBridges = !desired.isEmpty() || !image.tasks().isEmpty();
         for (Map.Entry<String, Bridge> entry : running.entrySet()) {
             BridgePlan plan = entry.getValue().plan();
-            BridgePlan newPlan = desiredPlans.get(entry.getKey());
+            BridgePlan newPlan = desired.get(entry.getKey());
             if (isServing
                     && newPlan != null
                     && newPlan.isCompatibleWith(plan)
-                    && shouldRunLocally(assignment, entry.getKey(), plan)) {
+                    && shouldRun(assignment, entry.getKey(), plan)) {
                 entry.getValue().updatePlan(newPlan);
             } else {
                 boolean isPermanent = isServing
@@ -282,22 +280,20 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
             }
         }
         if (isServing) {
-            startAssigned(assignment, desiredPlans);
-            releaseUnneededTasks(assignment, desiredPlans);
+            startAssigned(assignment, desired);
+            releaseUnneededTasks(assignment, desired);
             assignment
-                    .tasksToClaim(desiredPlans)
-                    .forEach(task -> propose(task, assignment.claimCommand(task, desiredPlans.get(task))));
+                    .tasksToClaim(desired)
+                    .forEach(task -> propose(task, assignment.claimCommand(task, desired.get(task))));
         }
     }
 
     private BridgeAssignment currentAssignment() {
         return new BridgeAssignment(
-                dependencies.store().cluster(),
-                dependencies.store().localNode(),
-                dependencies.store().boot());
+                deps.store().cluster(), deps.store().localNode(), deps.store().boot());
     }
 
-    private boolean shouldRunLocally(BridgeAssignment assignment, String task, BridgePlan plan) {
+    private boolean shouldRun(BridgeAssignment assignment, String task, BridgePlan plan) {
         return (resumeTimer == null || !isSuspendable(plan)) && assignment.isOwnedLocally(task, plan);
     }
 
@@ -310,14 +306,13 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .count();
     }
 
-    private void startAssigned(BridgeAssignment assignment, Map<String, BridgePlan> desiredPlans) {
-        int startCount = 0;
-        for (Map.Entry<String, BridgePlan> entry : desiredPlans.entrySet()) {
-            if (running.containsKey(entry.getKey())
-                    || !shouldRunLocally(assignment, entry.getKey(), entry.getValue())) {
+    private void startAssigned(BridgeAssignment assignment, Map<String, BridgePlan> desired) {
+        int started = 0;
+        for (Map.Entry<String, BridgePlan> entry : desired.entrySet()) {
+            if (running.containsKey(entry.getKey()) || !shouldRun(assignment, entry.getKey(), entry.getValue())) {
                 continue;
             }
-            if (++startCount > MAX_STARTS_PER_PASS) {
+            if (++started > MAX_STARTS_PER_PASS) {
                 scheduleReconcile();
                 return;
             }
@@ -325,12 +320,12 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         }
     }
 
-    private void releaseUnneededTasks(BridgeAssignment assignment, Map<String, BridgePlan> desiredPlans) {
+    private void releaseUnneededTasks(BridgeAssignment assignment, Map<String, BridgePlan> desired) {
         assignment.image().tasks().forEach((task, owner) -> {
-            BridgePlan plan = desiredPlans.get(task);
-            boolean isNeededLocally = plan != null && !assignment.isDelegated(task, plan);
+            BridgePlan plan = desired.get(task);
+            boolean isNeeded = plan != null && !assignment.isDelegated(task, plan);
             if (assignment.isOwnedLocally(owner)
-                    && !isNeededLocally
+                    && !isNeeded
                     && !running.containsKey(task)
                     && !ReplicaMove.isMoveTask(task)) {
                 propose(task, new ClusterCommand.LeaveTask(task, owner.node(), owner.boot()));
@@ -340,8 +335,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
 
     private void propose(String task, ClusterCommand command) {
         if (pendingProposals.add(task)) {
-            dependencies
-                    .store()
+            deps.store()
                     .propose(command)
                     .whenComplete((outcome, failure) -> executor.schedule(
                             () -> {
@@ -353,22 +347,18 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     private void start(String task, BridgePlan plan) {
-        SerialExecutor bridgeExecutor = new IsolatingExecutor(executor, cause -> onUncaughtException(task, cause));
+        SerialExecutor isolated = new IsolatingExecutor(executor, cause -> onUncaughtException(task, cause));
         BridgeContext context = new NodeBridgeContext(
-                broker.withExecutor(bridgeExecutor),
+                broker.withExecutor(isolated),
                 connections,
-                dependencies.memory(),
+                deps.memory(),
                 spool,
-                dependencies.store(),
-                definitionsImporter,
-                dependencies.randomness(),
+                deps.store(),
+                importer,
+                deps.randomness(),
                 transferred);
         Bridge bridge = new Bridge(
-                plan,
-                context,
-                dependencies.clock(),
-                bridgeExecutor,
-                () -> planners.forEach(planner -> planner.onCompleted(plan)));
+                plan, context, deps.clock(), isolated, () -> planners.forEach(planner -> planner.onCompleted(plan)));
         running.put(task, bridge);
         bridge.start();
     }
@@ -396,8 +386,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     private String clusterName() {
-        return String.valueOf(dependencies
-                .store()
+        return String.valueOf(deps.store()
                 .image()
                 .globalParameters()
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
@@ -409,9 +398,9 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .map(entry -> new RunningBridge(
                         entry.getKey(),
                         entry.getValue().plan(),
-                        entry.getValue().progress().currentSnapshot(),
+                        entry.getValue().progress().snapshot(),
                         entry.getValue().progress().unackedCount(),
-                        dependencies.clock().currentTimeMillis()))
+                        deps.clock().currentTimeMillis()))
                 .toList();
     }
 
@@ -430,7 +419,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
 
     /** Returns the node that owns a bridge's task in the metadata, or null if it is unassigned. */
     public @Nullable NodeName owner(String task) {
-        TaskOwner owner = dependencies.store().cluster().tasks().get(task);
+        TaskOwner owner = deps.store().cluster().tasks().get(task);
         return owner == null ? null : owner.node();
     }
 

@@ -77,12 +77,12 @@ public final class BridgeProgress {
     private long caughtUpToMillis;
     private @Nullable String stallReason;
     private volatile int unackedCount;
-    private volatile Snapshot currentSnapshot;
+    private volatile Snapshot snapshot;
 
     BridgeProgress(NodeClock clock) {
         this.clock = clock;
         this.sinceMillis = clock.currentTimeMillis();
-        this.currentSnapshot = buildSnapshot();
+        this.snapshot = buildSnapshot();
     }
 
     private Snapshot buildSnapshot() {
@@ -101,8 +101,8 @@ public final class BridgeProgress {
                 caughtUpToMillis);
     }
 
-    Snapshot currentSnapshot() {
-        return currentSnapshot;
+    Snapshot snapshot() {
+        return snapshot;
     }
 
     void markStarting() {
@@ -134,28 +134,28 @@ public final class BridgeProgress {
         stallReason = null;
         unackedCount = 0;
         isIdle = false;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     /** Sets or clears a problem that does not stop the bridge. */
     void setProblem(@Nullable String problem) {
         reason = problem;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     void setBlocked(boolean blocked) {
         isBlocked = blocked;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     /** @param newReason the reason why the transfer is stalled; null once it resumes */
     void setStallReason(@Nullable String newReason) {
         stallReason = newReason;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     /** @param count the number of messages that the source has delivered and that are still unacknowledged */
-    void unackedCount(int count) {
+    void setUnackedCount(int count) {
         unackedCount = count;
     }
 
@@ -165,24 +165,24 @@ public final class BridgeProgress {
 
     void setIdle(boolean idle) {
         isIdle = idle;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     void recordTransferred(int count) {
         transferred += count;
         lastTransferMillis = clock.currentTimeMillis();
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     void recordUnroutable() {
         unroutable++;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 
     /** @param newCaughtUpToMillis 0 to keep the previous value */
     void updateLag(long newRemaining, long newCaughtUpToMillis) {
         remaining = newRemaining;
         caughtUpToMillis = newCaughtUpToMillis == 0 ? caughtUpToMillis : newCaughtUpToMillis;
-        currentSnapshot = buildSnapshot();
+        snapshot = buildSnapshot();
     }
 }

@@ -40,7 +40,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     private static final long INITIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Time after which a wait for memory is reported. */
-    private static final long STARVATION_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STARVATION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Interval between imports of the source's definitions. The longer one applies after a failure. */
     private static final int IMPORT_INTERVAL_SECONDS = 10;
@@ -139,7 +139,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     void open() throws BridgeException {
         checkPermissions();
-        String importError = importDefinitions();
+        String error = importDefinitions();
         BrokerAddress targetAddress = connectToAny(plan().target().addresses(), address -> {
             target = context.createTarget(plan(), address);
             target.open(this);
@@ -152,15 +152,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         // Deliveries are queued for this thread, so none is processed before the transfer exists.
         transformer = plan().transformer(new BridgeEndpoints(
                 context.clusterName(), sourceAddress, opened[0].clusterName(), targetAddress));
-        long messageLimit = plan().source().messageLimit();
+        long limit = plan().source().messageLimit();
         transfer = new Transfer(
-                plan().ackMode(),
-                messageLimit == SourceSettings.QUEUE_LENGTH ? opened[0].messageCount() : messageLimit,
-                this);
+                plan().ackMode(), limit == SourceSettings.QUEUE_LENGTH ? opened[0].messageCount() : limit, this);
 
         LOG.info("{} is running, from {} to {}", plan().displayName(), sourceAddress, targetAddress);
         uriWarning = checkUris(sourceAddress, targetAddress);
-        progress.markRunning(sourceAddress, targetAddress, importError == null ? uriWarning : importError);
+        progress.markRunning(sourceAddress, targetAddress, error == null ? uriWarning : error);
         if (isPaused) {
             progress.setIdle(true);
             pollDemand(true);
@@ -172,13 +170,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     /** Logs and returns any problems with the URIs that do not prevent the bridge from running. */
     private @Nullable String checkUris(BrokerAddress sourceAddress, BrokerAddress targetAddress) {
-        List<String> ignoredOptions = Stream.concat(
+        List<String> ignored = Stream.concat(
                         sourceAddress.ignoredOptions().stream(), targetAddress.ignoredOptions().stream())
                 .distinct()
                 .toList();
         List<String> warnings = new ArrayList<>();
-        if (!ignoredOptions.isEmpty()) {
-            warnings.add("the URI has an invalid " + String.join(" and ", ignoredOptions) + ", which is ignored");
+        if (!ignored.isEmpty()) {
+            warnings.add("the URI has an invalid " + String.join(" and ", ignored) + ", which is ignored");
         }
         BrokerAddress.unverifiedTlsWarning(Stream.of(sourceAddress, targetAddress))
                 .ifPresent(warnings::add);
@@ -200,8 +198,8 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     /** Imports the definitions if required, and returns the failure reason or null. Failures are not fatal. */
     private @Nullable String importDefinitions() {
         receivedBeforeImport = lag.receivedCount();
-        String importError = context.importDefinitions(plan());
-        return importError == null ? null : "definition sync failed: " + importError;
+        String error = context.importDefinitions(plan());
+        return error == null ? null : "definition sync failed: " + error;
     }
 
     @Override
@@ -209,12 +207,12 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
         if (plan().definitionsApi() == null || tag <= receivedBeforeImport) {
             return false;
         }
-        String importError = importDefinitions();
-        if (importError != null) {
+        String error = importDefinitions();
+        if (error != null) {
             // Leave the message at its source until it is known whether its queue exists.
-            onFailure(importError);
+            onFailure(error);
         }
-        return importError == null;
+        return error == null;
     }
 
     /** Updates the lag, and periodically imports the definitions. Runs on the bridge's thread once a second. */
@@ -225,11 +223,11 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
             long backlog = Objects.requireNonNull(source).readyCount() + source.spooledCount();
             progress.updateLag(backlog + lag.inFlightCount(), lag.sample(now, backlog));
             if (--secondsUntilImport == 0) {
-                String importError = importDefinitions();
-                progress.setProblem(importError == null ? uriWarning : importError);
-                secondsUntilImport = importError == null ? IMPORT_INTERVAL_SECONDS : IMPORT_RETRY_SECONDS;
+                String error = importDefinitions();
+                progress.setProblem(error == null ? uriWarning : error);
+                secondsUntilImport = error == null ? IMPORT_INTERVAL_SECONDS : IMPORT_RETRY_SECONDS;
             }
-            timers.schedule(() -> runOnBridgeThread(activeTransfer -> measureLag()), LAG_INTERVAL_NANOS);
+            timers.schedule(() -> submit(active -> measureLag()), LAG_INTERVAL_NANOS);
         } catch (BridgeException e) {
             onFailure(String.valueOf(e.getMessage()));
         }
@@ -237,16 +235,16 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     /** Tries the addresses in random order, and returns the first that works. */
     private BrokerAddress connectToAny(List<BrokerAddress> addresses, ConnectAttempt attempt) throws BridgeException {
-        BridgeException lastFailure = new BridgeException("no URI is configured");
+        BridgeException lastError = new BridgeException("no URI is configured");
         for (BrokerAddress address : context.shuffled(addresses)) {
             try {
                 attempt.connect(address);
                 return address;
             } catch (BridgeException e) {
-                lastFailure = new BridgeException(address + ": " + e.getMessage(), e.isHarmless());
+                lastError = new BridgeException(address + ": " + e.getMessage(), e.isHarmless());
             }
         }
-        throw lastFailure;
+        throw lastError;
     }
 
     void close() {
@@ -261,26 +259,25 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     /** Polls the target's demand without using the bridge's thread, which only exists while it has work. */
     private void pollDemand(boolean isRepeating) {
-        Target currentTarget = Objects.requireNonNull(target);
-        currentTarget
-                .queryDemand(owner.consumersGoneCallback())
-                .whenComplete((queueDemand, failure) -> timers.execute(() -> {
+        Target current = Objects.requireNonNull(target);
+        current.queryDemand(owner.consumersGoneCallback())
+                .whenComplete((demand, failure) -> timers.execute(() -> {
                     if (!isClosed && failure == null) {
-                        applyDemand(queueDemand);
+                        applyDemand(demand);
                     }
                     if (!isClosed && isRepeating) {
-                        boolean isIdle = failure != null || queueDemand.consumers() == 0;
+                        boolean isIdle = failure != null || demand.consumers() == 0;
                         timers.schedule(() -> pollDemand(true), isIdle ? IDLE_POLL_NANOS : DEMAND_POLL_NANOS);
                     }
                 }));
     }
 
     /** Pauses or resumes the source according to the demand. Runs on the timer executor. */
-    private void applyDemand(QueueDemand queueDemand) {
-        boolean shouldPause = !demandRule.update(queueDemand) && !plan().isDraining() && !wouldPauseDeleteQueue();
+    private void applyDemand(QueueDemand demand) {
+        boolean shouldPause = !demandRule.update(demand) && !plan().isDraining() && !wouldPauseDeleteQueue();
         if (shouldPause != isPaused) {
             isPaused = shouldPause;
-            runOnBridgeThread(activeTransfer -> {
+            submit(active -> {
                 progress.setIdle(shouldPause);
                 Objects.requireNonNull(source).setPaused(shouldPause);
             });
@@ -293,12 +290,12 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     }
 
     /** Runs the task on the bridge's thread, unless this run is closed. */
-    private void runOnBridgeThread(Consumer<Transfer> task) {
+    private void submit(Consumer<Transfer> task) {
         thread.execute(() -> {
             Transfer current = transfer;
             if (!isClosed && current != null) {
                 task.accept(current);
-                progress.unackedCount(
+                progress.setUnackedCount(
                         current.unackedCount() + Objects.requireNonNull(source).spooledCount());
                 checkComplete();
             }
@@ -318,35 +315,34 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void onMessage(SourceMessage message) {
-        runOnBridgeThread(activeTransfer -> {
+        submit(active -> {
             String refusal = context.refusalReason(plan());
             if (refusal != null) {
                 owner.onRunFailed(this, refusal);
                 return;
             }
             lag.recordReceived();
-            activeTransfer.onMessage(message);
+            active.onMessage(message);
         });
     }
 
     @Override
     public void onUndeliverable(long tag, String reason) {
-        runOnBridgeThread(activeTransfer -> {
-            if (!activeTransfer.isStuck()) {
+        submit(active -> {
+            if (!active.isStuck()) {
                 reportStall("a message cannot be transferred, and blocks those behind it: " + reason);
             }
-            activeTransfer.onUndeliverable(tag);
+            active.onUndeliverable(tag);
         });
     }
 
     @Override
     public void onStarvationChanged(boolean isStarved) {
-        runOnBridgeThread(activeTransfer -> {
+        submit(active -> {
             long sequence = ++starvationSequence;
             if (isStarved) {
-                timers.schedule(
-                        () -> runOnBridgeThread(ignored -> reportStarvation(sequence)), STARVATION_THRESHOLD_NANOS);
-            } else if (isStarvationReported && !activeTransfer.isStuck()) {
+                timers.schedule(() -> submit(ignored -> reportStarvation(sequence)), STARVATION_NANOS);
+            } else if (isStarvationReported && !active.isStuck()) {
                 isStarvationReported = false;
                 progress.setStallReason(null);
             }
@@ -363,13 +359,13 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void runLater(Runnable task) {
-        runOnBridgeThread(activeTransfer -> task.run());
+        submit(active -> task.run());
     }
 
     @Override
     public void onWritable() {
         if (plan().ackMode() != AckMode.ON_CONFIRM) {
-            runOnBridgeThread(Transfer::publishPending);
+            submit(Transfer::publishPending);
         }
     }
 
@@ -381,11 +377,11 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void onConfirmed(List<Long> tags) {
-        runOnBridgeThread(activeTransfer -> {
-            recordTransferred(activeTransfer.onConfirmed(tags));
-            if (consecutiveRefusals > 0 && !activeTransfer.isAwaitingRetry()) {
+        submit(active -> {
+            recordTransferred(active.onConfirmed(tags));
+            if (consecutiveRefusals > 0 && !active.isAwaitingRetry()) {
                 consecutiveRefusals = 0;
-                if (!activeTransfer.isStuck()) {
+                if (!active.isStuck()) {
                     progress.setStallReason(null);
                 }
             }
@@ -394,15 +390,15 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void onRefused(List<Long> tags, String reason, boolean isRetryCheap) {
-        runOnBridgeThread(activeTransfer -> {
+        submit(active -> {
             if (plan().ackMode() != AckMode.ON_CONFIRM) {
                 // The message is already acked at the source. Fail the run, or later messages would be lost too.
                 owner.onRunFailed(this, reason);
-            } else if (activeTransfer.onRefused(tags)) {
+            } else if (active.onRefused(tags)) {
                 long maxDelayNanos = TimeUnit.SECONDS.toNanos(isRetryCheap ? 1 : MAX_RETRY_SECONDS);
                 long delayNanos = Math.min(maxDelayNanos, INITIAL_RETRY_NANOS << Math.min(consecutiveRefusals++, 20));
-                timers.schedule(() -> runOnBridgeThread(Transfer::retry), delayNanos);
-                if (!activeTransfer.isStuck()) {
+                timers.schedule(() -> submit(Transfer::retry), delayNanos);
+                if (!active.isStuck()) {
                     reportStall(reason);
                 }
             }
@@ -428,7 +424,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void onUnroutable() {
-        runOnBridgeThread(activeTransfer -> {
+        submit(active -> {
             if (plan().target().queue() == null) {
                 progress.recordUnroutable();
             } else {
@@ -439,9 +435,9 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     @Override
     public void onBlockedChanged(boolean isBlocked) {
-        runOnBridgeThread(activeTransfer -> {
+        submit(active -> {
             progress.setBlocked(isBlocked);
-            activeTransfer.setBlocked(isBlocked);
+            active.setBlocked(isBlocked);
         });
     }
 
@@ -454,7 +450,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
     public void publish(SourceMessage message) {
         Message transformed = Objects.requireNonNull(transformer).transform(message, clock.currentTimeMillis());
         if (transformed == null) {
-            runOnBridgeThread(activeTransfer -> activeTransfer.onConfirmed(List.of(message.tag())));
+            submit(active -> active.onConfirmed(List.of(message.tag())));
             return;
         }
         Objects.requireNonNull(target).publish(message.tag(), transformed, message.isRedelivered());

@@ -33,7 +33,7 @@ record LocalBroker(
         String ownerPrefix,
         SerialExecutor executor) {
 
-    private static final long REQUEST_TIMEOUT_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     /** Returns a copy for one bridge, whose tasks run on the given executor. */
     LocalBroker withExecutor(SerialExecutor bridgeExecutor) {
@@ -59,12 +59,12 @@ record LocalBroker(
     /** Blocks until a broker operation completes, and converts its failure to a {@link BridgeException}. */
     static <T extends @Nullable Object> T await(CompletionStage<T> stage) throws BridgeException {
         try {
-            return stage.toCompletableFuture().get(REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | CompletionException e) {
             throw new BridgeException(Causes.describe(e));
         } catch (TimeoutException e) {
             throw new BridgeException(
-                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(REQUEST_TIMEOUT_SECONDS)));
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(TIMEOUT_SECONDS)));
         } catch (InterruptedException e) {
             Interruption.restore();
             throw new BridgeException("this node is stopping");

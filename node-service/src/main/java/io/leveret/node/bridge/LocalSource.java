@@ -59,8 +59,8 @@ final class LocalSource implements Source {
             Topology topology = new LocalTopology(sourceVhost, broker.checkerFor(plan.sourceUser()), owner);
             SourceQueue declared = SourceQueue.declare(topology, plan, bindings);
             queue = declared;
-            QueueHandle queueHandle = LocalBroker.await(sourceVhost.openQueue(declared.name(), owner));
-            handle = queueHandle;
+            QueueHandle opened = LocalBroker.await(sourceVhost.openQueue(declared.name(), owner));
+            handle = opened;
             BridgeSubscriber subscriber = new BridgeSubscriber(sourceListener, isPaused);
             bridgeSubscriber = subscriber;
             SubscriptionOptions options = new SubscriptionOptions(
@@ -71,11 +71,10 @@ final class LocalSource implements Source {
                     plan.source().prefetch(),
                     false,
                     plan.source().consumerArguments());
-            long initialBacklog = readyCount();
-            LocalBroker.await(queueHandle
-                    .subscribe(subscriber, options)
-                    .thenAcceptAsync(subscriber::onSubscribed, broker.executor()));
-            return new OpenResult(initialBacklog, broker.clusterName().get());
+            long backlog = readyCount();
+            LocalBroker.await(
+                    opened.subscribe(subscriber, options).thenAcceptAsync(subscriber::onSubscribed, broker.executor()));
+            return new OpenResult(backlog, broker.clusterName().get());
         } catch (BridgeException e) {
             close();
             throw e;
@@ -89,15 +88,15 @@ final class LocalSource implements Source {
 
     @Override
     public void setPaused(boolean isPaused) {
-        withConsumer(active -> active.pause(isPaused));
+        withSubscriber(active -> active.setPaused(isPaused));
     }
 
     @Override
     public void acknowledge(long tag, boolean isMultiple) {
-        withConsumer(active -> active.acknowledge(tag, isMultiple));
+        withSubscriber(active -> active.acknowledge(tag, isMultiple));
     }
 
-    private void withConsumer(java.util.function.Consumer<BridgeSubscriber> task) {
+    private void withSubscriber(java.util.function.Consumer<BridgeSubscriber> task) {
         BridgeSubscriber active = bridgeSubscriber;
         if (active != null) {
             broker.executor().execute(() -> task.accept(active));
@@ -120,7 +119,7 @@ final class LocalSource implements Source {
 
     @Override
     public void close() {
-        withConsumer(BridgeSubscriber::close);
+        withSubscriber(BridgeSubscriber::close);
         bridgeSubscriber = null;
         if (vhost != null && plan.source().spec() instanceof SourceSpec.Exchange) {
             vhost.deleteExclusiveQueues(owner);
@@ -195,7 +194,7 @@ final class LocalSource implements Source {
                     reason == CancelReason.QUEUE_DELETED ? "the queue was deleted" : "the queue has no leader now");
         }
 
-        void pause(boolean paused) {
+        void setPaused(boolean paused) {
             isPaused = paused;
             Subscription active = subscription;
             if (paused && active != null && !isClosed) {

@@ -69,11 +69,11 @@ final class LocalTarget implements Target {
         VirtualHost targetVhost = broker.vhost(address.localVhost());
         Creator targetUser = plan.targetUser();
         PermissionChecker checker = broker.checkerFor(targetUser);
-        Firehose.TraceContext traceContext = new Firehose.TraceContext(
+        Firehose.TraceContext trace = new Firehose.TraceContext(
                 plan.displayName(),
                 0,
                 targetUser == null ? "none" : targetUser.name().value());
-        path = targetVhost.publishPath(publishSource(), checker, () -> traceContext);
+        path = targetVhost.publishPath(publishSource(), checker, () -> trace);
         Topology topology = new LocalTopology(targetVhost, checker, "");
         plan.targetDeclarations().declare(topology);
         String queue = plan.target().queue();
@@ -150,14 +150,14 @@ final class LocalTarget implements Target {
             inFlightMemory.forceAcquire(bytes);
         }
         broker.executor()
-                .execute(() -> confirms.publish(path(), routed, isPossibleDuplicate, refusingQueues -> {
+                .execute(() -> confirms.publish(path(), routed, isPossibleDuplicate, refusing -> {
                     if (bytes > 0) {
                         inFlightMemory.release(bytes);
                         if (inFlightCount.decrementAndGet() == 0) {
                             listener().onWritable();
                         }
                     }
-                    onPublishCompleted(tag, routed, refusingQueues, retry != null);
+                    onPublishCompleted(tag, routed, refusing, retry != null);
                 }));
     }
 
@@ -173,18 +173,16 @@ final class LocalTarget implements Target {
     }
 
     private RoutedMessage route(long tag, Message message) throws BridgeException {
-        QueueHandle fixedQueue = plan.target().keepsOrigin() ? handle : null;
-        RoutedMessage routed = admit(message, fixedQueue);
-        return routed.destinationCount() == 0 && listener().refreshDefinitionsFor(tag)
-                ? admit(message, fixedQueue)
-                : routed;
+        QueueHandle queue = plan.target().keepsOrigin() ? handle : null;
+        RoutedMessage routed = admit(message, queue);
+        return routed.destinationCount() == 0 && listener().refreshDefinitionsFor(tag) ? admit(message, queue) : routed;
     }
 
     /** Routes a message. Blocks the bridge's thread while this node's definitions may be stale. */
-    private RoutedMessage admit(Message message, @Nullable QueueHandle fixedQueue) throws BridgeException {
+    private RoutedMessage admit(Message message, @Nullable QueueHandle queue) throws BridgeException {
         while (true) {
             try {
-                return fixedQueue == null ? path().admit(message) : path().admit(message, fixedQueue);
+                return queue == null ? path().admit(message) : path().admit(message, queue);
             } catch (StaleDefinitionsException e) {
                 LocalBroker.await(path().whenCurrent());
             }
@@ -192,11 +190,11 @@ final class LocalTarget implements Target {
     }
 
     @Override
-    public CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback) {
+    public CompletionStage<QueueDemand> queryDemand(Runnable onNoConsumers) {
         QueueHandle queue = handle;
         return queue == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("no queue"))
-                : queue.demand(consumersGoneCallback);
+                : queue.demand(onNoConsumers);
     }
 
     /** Polls on the event loop until the alarm clears. */
@@ -212,17 +210,17 @@ final class LocalTarget implements Target {
         }
     }
 
-    private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusingQueues, boolean isRetry) {
+    private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
         String targetQueue = plan.target().queue();
         // A deleted queue confirms the messages that it drops. Route a retried message again, like later ones.
-        List<QueueHandle> failedQueues = isRetry && targetQueue == null
+        List<QueueHandle> failed = isRetry && targetQueue == null
                 ? routed.queues().stream()
-                        .filter(handle -> handle.isDeleted() || refusingQueues.contains(handle))
+                        .filter(handle -> handle.isDeleted() || refusing.contains(handle))
                         .toList()
-                : refusingQueues;
-        if (!failedQueues.isEmpty()) {
-            pendingRetries.put(tag, new RoutedMessage(routed.message(), failedQueues));
-            String queue = failedQueues.get(0).name().value();
+                : refusing;
+        if (!failed.isEmpty()) {
+            pendingRetries.put(tag, new RoutedMessage(routed.message(), failed));
+            String queue = failed.get(0).name().value();
             listener().onRefused(List.of(tag), "queue '" + queue + "' is full, or has no leader", true);
         } else if (targetQueue != null
                 && !routed.queues().isEmpty()

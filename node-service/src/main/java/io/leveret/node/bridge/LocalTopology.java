@@ -36,9 +36,9 @@ final class LocalTopology implements Topology {
     }
 
     /** Runs a permission check, and converts a refusal to a {@link BridgeException}. */
-    private static void checkPermission(Runnable permissionCheck) throws BridgeException {
+    private static void authorize(Runnable check) throws BridgeException {
         try {
-            permissionCheck.run();
+            check.run();
         } catch (AccessRefusedException e) {
             throw new BridgeException(String.valueOf(e.getMessage()));
         }
@@ -66,11 +66,10 @@ final class LocalTopology implements Topology {
     }
 
     /** Declares a queue. A dead-letter exchange in its arguments requires additional permissions. */
-    private void declare(QueueDeclaration declaration) throws BridgeException {
+    private void declare(QueueDeclaration queue) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
-        checkPermission(
-                () -> refusal[0] = checker.checkDeclareQueue(queueName(declaration.name()), declaration.arguments()));
-        LocalBroker.await(vhost.declareQueue(declaration, declaration.isExclusive() ? owner : "", refusal[0]));
+        authorize(() -> refusal[0] = checker.checkDeclareQueue(queueName(queue.name()), queue.arguments()));
+        LocalBroker.await(vhost.declareQueue(queue, queue.isExclusive() ? owner : "", refusal[0]));
     }
 
     @Override
@@ -93,7 +92,7 @@ final class LocalTopology implements Topology {
     @Override
     public void declareExchange(ExchangeSpec spec) throws BridgeException {
         AccessRefusedException[] refusal = new AccessRefusedException[1];
-        checkPermission(() -> refusal[0] = checker.checkDeclareExchange(exchangeName(spec.name()), spec.arguments()));
+        authorize(() -> refusal[0] = checker.checkDeclareExchange(exchangeName(spec.name()), spec.arguments()));
         LocalBroker.await(vhost.declareExchange(
                 new ExchangeDefinition(
                         exchangeName(spec.name()),
@@ -107,33 +106,33 @@ final class LocalTopology implements Topology {
 
     @Override
     public void bindQueue(String name, String exchange, UpstreamBinding binding) throws BridgeException {
-        checkPermission(() -> checker.checkBind(queueName(name), exchangeName(exchange), binding.key()));
+        authorize(() -> checker.checkBind(queueName(name), exchangeName(exchange), binding.key()));
         LocalBroker.await(vhost.bindQueue(name, exchange, binding.key(), binding.arguments(), owner));
     }
 
     @Override
     public void bindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        checkPermission(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
+        authorize(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
         LocalBroker.await(vhost.bindExchange(destination, source, binding.key(), binding.arguments()));
     }
 
     @Override
     public void unbindExchange(String destination, String source, UpstreamBinding binding) throws BridgeException {
-        checkPermission(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
+        authorize(() -> checker.checkBind(exchangeName(destination), exchangeName(source), binding.key()));
         LocalBroker.await(vhost.unbindExchange(destination, source, binding.key(), binding.arguments()));
     }
 
     @Override
     public void deleteExchange(String name) throws BridgeException {
         if (hasExchange(name)) {
-            checkPermission(() -> checker.checkDeleteExchange(exchangeName(name)));
+            authorize(() -> checker.checkDeleteExchange(exchangeName(name)));
             LocalBroker.await(vhost.deleteExchange(name, false));
         }
     }
 
     @Override
     public void deleteQueue(String name) throws BridgeException {
-        checkPermission(() -> checker.checkDeleteQueue(queueName(name)));
+        authorize(() -> checker.checkDeleteQueue(queueName(name)));
         LocalBroker.await(vhost.deleteQueue(name, false, false, ""));
     }
 }

@@ -30,7 +30,7 @@ record NodeBridgeContext(
         MessagePool memory,
         Spool spool,
         Definitions definitions,
-        RemoteDefinitionsImporter definitionsImporter,
+        RemoteDefinitionsImporter importer,
         Randomness randomness,
         LongAdder transferCounter)
         implements BridgeContext {
@@ -53,16 +53,16 @@ record NodeBridgeContext(
     }
 
     @Override
-    public void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange federated, BrokerAddress address)
+    public void deleteUpstreamQueue(BridgePlan plan, SourceSpec.FederatedExchange spec, BrokerAddress address)
             throws BridgeException {
         if (address.isLocal()) {
             Topology topology =
                     new LocalTopology(broker.vhost(address.localVhost()), broker.checkerFor(plan.sourceUser()), "");
-            new UpstreamBindingSync(topology, federated, suffix -> Set.of()).delete();
+            new UpstreamBindingSync(topology, spec, suffix -> Set.of()).delete();
             return;
         }
         try (RemoteConnections.Lease lease = connections.acquire(address, plan.connectionName())) {
-            new UpstreamBindingSync(new RemoteTopology(lease.connection()), federated, suffix -> Set.of()).delete();
+            new UpstreamBindingSync(new RemoteTopology(lease.connection()), spec, suffix -> Set.of()).delete();
         }
     }
 
@@ -70,7 +70,7 @@ record NodeBridgeContext(
     public @Nullable String importDefinitions(BridgePlan plan) {
         ApiAddress api = plan.definitionsApi();
         String vhost = plan.source().addresses().get(0).vhostName();
-        return api == null ? null : definitionsImporter.importDefinitions(api, new VhostName(vhost));
+        return api == null ? null : importer.importDefinitions(api, new VhostName(vhost));
     }
 
     @Override

@@ -11,26 +11,25 @@ final class PlanningFailureLogger {
     private static final Logger LOG = LoggerFactory.getLogger(PlanningFailureLogger.class);
 
     /** Maximum number of failures logged per pass, since one invalid definition can affect every queue. */
-    private static final int MAX_LOGGED_FAILURES = 10;
+    private static final int MAX_LOGGED = 10;
 
     /** The failure reasons from the previous planning pass. */
-    private Map<Plans.Subject, String> previousReasons = Map.of();
+    private Map<Plans.Subject, String> lastReasons = Map.of();
 
     void logNewFailures(Plans plans) {
-        Map<Plans.Subject, String> currentReasons = new HashMap<>();
+        Map<Plans.Subject, String> reasons = new HashMap<>();
         int newFailures = 0;
         for (Plans.Failure failure : plans.failures()) {
-            currentReasons.put(failure.subject(), failure.reason());
-            if (!failure.reason().equals(previousReasons.get(failure.subject()))
-                    && ++newFailures <= MAX_LOGGED_FAILURES) {
+            reasons.put(failure.subject(), failure.reason());
+            if (!failure.reason().equals(lastReasons.get(failure.subject())) && ++newFailures <= MAX_LOGGED) {
                 LOG.atError()
                         .setCause(failure.cause())
                         .log("{} cannot run: {}", failure.subject().displayName(), failure.reason());
             }
         }
-        if (newFailures > MAX_LOGGED_FAILURES) {
-            LOG.error("{} more shovels or links cannot run: see their status", newFailures - MAX_LOGGED_FAILURES);
+        if (newFailures > MAX_LOGGED) {
+            LOG.error("{} more shovels or links cannot run: see their status", newFailures - MAX_LOGGED);
         }
-        previousReasons = currentReasons;
+        lastReasons = reasons;
     }
 }

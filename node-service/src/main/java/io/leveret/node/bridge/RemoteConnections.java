@@ -25,7 +25,7 @@ public final class RemoteConnections {
 
     private final int maxMessageBytes;
     private final NodeClock clock;
-    private final Map<Key, List<SharedConnection>> connectionsByKey = new HashMap<>();
+    private final Map<Key, List<SharedConnection>> pool = new HashMap<>();
 
     RemoteConnections(int maxMessageBytes, NodeClock clock) {
         this.maxMessageBytes = maxMessageBytes;
@@ -43,7 +43,7 @@ public final class RemoteConnections {
         final ClientSettings settings;
         final CompletableFuture<RemoteBrokerConnection> connection = new CompletableFuture<>();
         /** Number of sources and targets that use this connection or are waiting for it. */
-        int referenceCount;
+        int refCount;
 
         int leaseCount;
 
@@ -62,7 +62,7 @@ public final class RemoteConnections {
             RemoteBrokerConnection established = connectionOrNull();
             return established == null
                     ? !connection.isDone()
-                    : established.isOpen() && leaseCount < Math.max(1, established.maxChannel() / CHANNELS_PER_LEASE);
+                    : established.isOpen() && leaseCount < Math.max(1, established.channelMax() / CHANNELS_PER_LEASE);
         }
     }
 
@@ -83,7 +83,7 @@ public final class RemoteConnections {
         /** Releases the lease, and closes the connection if it was the last. Close the channels first. */
         @Override
         public void close() {
-            synchronized (connectionsByKey) {
+            synchronized (pool) {
                 shared.leaseCount--;
             }
             release(shared);
@@ -97,7 +97,7 @@ public final class RemoteConnections {
             SharedConnection shared = retain(key);
             try {
                 RemoteBrokerConnection connection = await(shared.connection);
-                synchronized (connectionsByKey) {
+                synchronized (pool) {
                     // A broken connection is returned rather than retried, so that opening a channel reports the cause.
                     if (shared.mayHaveCapacity() || !connection.isOpen()) {
                         shared.leaseCount++;
@@ -114,15 +114,15 @@ public final class RemoteConnections {
 
     private SharedConnection retain(Key key) throws BridgeException {
         SharedConnection shared = new SharedConnection(key, settings(key.address()));
-        synchronized (connectionsByKey) {
-            List<SharedConnection> candidates = connectionsByKey.computeIfAbsent(key, ignored -> new ArrayList<>());
+        synchronized (pool) {
+            List<SharedConnection> candidates = pool.computeIfAbsent(key, ignored -> new ArrayList<>());
             for (SharedConnection connection : candidates) {
                 if (connection.mayHaveCapacity()) {
-                    connection.referenceCount++;
+                    connection.refCount++;
                     return connection;
                 }
             }
-            shared.referenceCount++;
+            shared.refCount++;
             candidates.add(shared);
         }
         try {
@@ -152,9 +152,7 @@ public final class RemoteConnections {
             return connection.get();
         } catch (ExecutionException e) {
             throw new BridgeException(
-                    e.getCause() instanceof ClientException clientError
-                            ? clientError.reason()
-                            : String.valueOf(e.getMessage()));
+                    e.getCause() instanceof ClientException cause ? cause.reason() : String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Interruption.restore();
             throw new BridgeException("this node is stopping");
@@ -162,13 +160,11 @@ public final class RemoteConnections {
     }
 
     private void release(SharedConnection shared) {
-        synchronized (connectionsByKey) {
-            if (--shared.referenceCount > 0) {
+        synchronized (pool) {
+            if (--shared.refCount > 0) {
                 return;
             }
-            connectionsByKey.computeIfPresent(
-                    shared.key,
-                    (key, candidates) -> candidates.remove(shared) && candidates.isEmpty() ? null : candidates);
+            pool.computeIfPresent(shared.key, (key, list) -> list.remove(shared) && list.isEmpty() ? null : list);
         }
         RemoteBrokerConnection unused = shared.connectionOrNull();
         if (unused != null) {
@@ -179,15 +175,15 @@ public final class RemoteConnections {
     /** Returns the open connections whose names start with the given prefix. */
     public List<Endpoint> endpoints(String namePrefix) {
         List<Endpoint> endpoints = new ArrayList<>();
-        synchronized (connectionsByKey) {
-            for (SharedConnection connection :
-                    connectionsByKey.values().stream().flatMap(List::stream).toList()) {
-                RemoteBrokerConnection established = connection.connectionOrNull();
+        synchronized (pool) {
+            for (SharedConnection shared :
+                    pool.values().stream().flatMap(List::stream).toList()) {
+                RemoteBrokerConnection established = shared.connectionOrNull();
                 if (established != null
                         && established.isOpen()
-                        && connection.key.name().startsWith(namePrefix)) {
-                    endpoints.add(new Endpoint(
-                            connection.settings.vhost(), connection.settings.user(), established.localPort()));
+                        && shared.key.name().startsWith(namePrefix)) {
+                    endpoints.add(
+                            new Endpoint(shared.settings.vhost(), shared.settings.user(), established.localPort()));
                 }
             }
         }

@@ -69,20 +69,20 @@ public final class RemoteQueueInspector implements AutoCloseable {
     public Map<String, QueueLength> lengths(List<String> queues) throws BridgeException {
         Map<String, QueueLength> lengths = new HashMap<>();
         for (int index = 0; index < queues.size(); ) {
-            ClientChannel openChannel;
+            ClientChannel current;
             try {
-                openChannel = ensureChannel();
+                current = ensureChannel();
             } catch (ClientException e) {
                 throw new BridgeException(e.reason());
             }
             List<CompletableFuture<Method>> responses =
                     queues.subList(index, Math.min(queues.size(), index + BATCH_SIZE)).stream()
-                            .map(each -> openChannel.sendRequest(RemoteTopology.passiveDeclare(each)))
+                            .map(name -> current.sendRequest(RemoteTopology.passiveDeclare(name)))
                             .toList();
             for (CompletableFuture<Method> future : responses) {
                 String queue = queues.get(index++);
                 try {
-                    QueueMethod.DeclareOk declareOk = (QueueMethod.DeclareOk) openChannel.awaitResponse(future);
+                    QueueMethod.DeclareOk declareOk = (QueueMethod.DeclareOk) current.awaitResponse(future);
                     long ready = Integer.toUnsignedLong(declareOk.messageCount());
                     lengths.put(queue, new QueueLength(ready, declareOk.consumerCount(), null));
                 } catch (ClientException e) {
@@ -100,9 +100,9 @@ public final class RemoteQueueInspector implements AutoCloseable {
      */
     public QueueLength confirmEmpty(String queue) {
         try {
-            ClientChannel openChannel = ensureChannel();
-            if (openChannel.call(new BasicMethod.Get(queue, false)) instanceof BasicMethod.GetOk getOk) {
-                openChannel.close();
+            ClientChannel current = ensureChannel();
+            if (current.call(new BasicMethod.Get(queue, false)) instanceof BasicMethod.GetOk getOk) {
+                current.close();
                 return new QueueLength(1 + Integer.toUnsignedLong(getOk.messageCount()), 0, null);
             }
             return QueueLength.EMPTY;

@@ -53,8 +53,7 @@ final class RemoteSource implements Source {
         this.spool = spool;
         int maxPrefetch = plan.source().prefetch();
         this.adaptivePrefetch = new AdaptivePrefetch(maxPrefetch);
-        this.prefetch =
-                mayReplaceConsumer(plan) ? Math.min(maxPrefetch, AdaptivePrefetch.INITIAL_PREFETCH) : maxPrefetch;
+        this.prefetch = canResubscribe(plan) ? Math.min(maxPrefetch, AdaptivePrefetch.INITIAL_PREFETCH) : maxPrefetch;
     }
 
     @Override
@@ -119,17 +118,17 @@ final class RemoteSource implements Source {
 
     private final class DeliveryListener implements ChannelListener {
         private final Source.Listener sourceListener;
-        private final DeliveryReceiver deliveryReceiver;
+        private final DeliveryReceiver receiver;
 
-        DeliveryListener(Source.Listener sourceListener, DeliveryReceiver deliveryReceiver) {
+        DeliveryListener(Source.Listener sourceListener, DeliveryReceiver receiver) {
             this.sourceListener = sourceListener;
-            this.deliveryReceiver = deliveryReceiver;
+            this.receiver = receiver;
         }
 
         @Override
         public @Nullable BodySink onDelivery(Delivery delivery, byte[] properties) {
             adaptivePrefetch.recordSize(delivery.bodyBytes());
-            return deliveryReceiver.receive(delivery, properties);
+            return receiver.receive(delivery, properties);
         }
 
         @Override
@@ -145,8 +144,8 @@ final class RemoteSource implements Source {
         }
 
         @Override
-        public void onChannelClosed(ClientException reason) {
-            sourceListener.onFailure(reason.reason());
+        public void onChannelClosed(ClientException cause) {
+            sourceListener.onFailure(cause.reason());
         }
     }
 
@@ -188,7 +187,7 @@ final class RemoteSource implements Source {
     public void acknowledge(long tag, boolean isMultiple) {
         Objects.requireNonNull(receiver).acknowledge(tag, isMultiple);
         runOrFail(() -> {
-            if (consumerTag != null && mayReplaceConsumer(plan)) {
+            if (consumerTag != null && canResubscribe(plan)) {
                 adjustPrefetch(consumerTag);
             }
             channel().acknowledge(tag, isMultiple);
@@ -210,7 +209,7 @@ final class RemoteSource implements Source {
      * auto-delete queue would be deleted, and a single active consumer would lose its turn. AMQP does not reveal these
      * properties for a queue that someone else has declared.
      */
-    private static boolean mayReplaceConsumer(BridgePlan plan) {
+    private static boolean canResubscribe(BridgePlan plan) {
         SourceSpec spec = plan.source().spec();
         return spec instanceof SourceSpec.FederatedExchange
                 || spec instanceof SourceSpec.Exchange

@@ -85,7 +85,7 @@ final class RemoteTarget implements Target {
         /** Maps publish sequence numbers to source delivery tags. Guarded by this. */
         private final NavigableMap<Long, Long> unconfirmed = new TreeMap<>();
 
-        private long lastSequenceNumber;
+        private long lastSequence;
         private @Nullable String closeReason;
 
         PublishChannel(RemoteBrokerConnection connection, Target.Listener listener) throws ClientException {
@@ -109,15 +109,15 @@ final class RemoteTarget implements Target {
         /** Registers a publish as unconfirmed. If the channel is closed, refuses it instead and returns false. */
         private synchronized boolean trackPublish(long tag) {
             if (closeReason == null) {
-                unconfirmed.put(++lastSequenceNumber, tag);
+                unconfirmed.put(++lastSequence, tag);
             } else {
                 listener.onRefused(List.of(tag), closeReason, false);
             }
             return closeReason == null;
         }
 
-        private synchronized List<Long> removeUnconfirmed(long sequenceNumber, boolean isMultiple) {
-            Map<Long, Long> range = unconfirmed.subMap(isMultiple ? 0 : sequenceNumber, true, sequenceNumber, true);
+        private synchronized List<Long> removeUnconfirmed(long sequence, boolean isMultiple) {
+            Map<Long, Long> range = unconfirmed.subMap(isMultiple ? 0 : sequence, true, sequence, true);
             List<Long> tags = List.copyOf(range.values());
             range.clear();
             return tags;
@@ -149,16 +149,16 @@ final class RemoteTarget implements Target {
 
         /** A broker refuses an oversized or unauthorized message by closing the channel. */
         @Override
-        public synchronized void onChannelClosed(ClientException reason) {
-            closeReason = reason.reason();
-            boolean isDeclaredByNextRun = reason.hasReplyCode(ReplyCode.NOT_FOUND)
+        public synchronized void onChannelClosed(ClientException cause) {
+            closeReason = cause.reason();
+            boolean willRedeclare = cause.hasReplyCode(ReplyCode.NOT_FOUND)
                     && !plan.targetDeclarations().steps().isEmpty();
-            if (reason.isChannelError() && !unconfirmed.isEmpty() && !isDeclaredByNextRun) {
+            if (cause.isChannelError() && !unconfirmed.isEmpty() && !willRedeclare) {
                 // A closed channel is not notified when the alarm clears, so unblock now.
                 listener.onBlockedChanged(false);
-                listener.onRefused(removeUnconfirmed(lastSequenceNumber, true), reason.reason(), false);
+                listener.onRefused(removeUnconfirmed(lastSequence, true), cause.reason(), false);
             } else {
-                listener.onFailure(reason.reason());
+                listener.onFailure(cause.reason());
             }
         }
 
@@ -200,7 +200,7 @@ final class RemoteTarget implements Target {
 
     /** A remote broker does not report whether its consumers have capacity, so any consumer counts as demand. */
     @Override
-    public CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback) {
+    public CompletionStage<QueueDemand> queryDemand(Runnable onNoConsumers) {
         PublishChannel current = publishChannel;
         String queue = plan.target().queue();
         if (current == null || queue == null) {

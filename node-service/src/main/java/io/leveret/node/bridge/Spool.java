@@ -24,23 +24,23 @@ final class Spool {
     private static final int DISK_SHARE_DIVISOR = 10;
     private static final int BLOCK_BYTES = 4 << 10;
 
-    private final Path dataDirectory;
-    private final Path directory;
+    private final Path dataDir;
+    private final Path dir;
     /** Guarded by this. */
     private long reservedBytes;
 
-    Spool(Path dataDirectory) {
-        this.dataDirectory = dataDirectory;
-        this.directory = dataDirectory.resolve("spool");
+    Spool(Path dataDir) {
+        this.dataDir = dataDir;
+        this.dir = dataDir.resolve("spool");
     }
 
     /** Deletes the files that an earlier process left behind. */
     void clear() {
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        if (Files.isDirectory(dir)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(dir)) {
                 files.forEach(Spool::delete);
             } catch (IOException e) {
-                LOG.warn("cannot list the temporary files in {}: {}", directory, Causes.describe(e));
+                LOG.warn("cannot list the temporary files in {}: {}", dir, Causes.describe(e));
             }
         }
     }
@@ -57,12 +57,12 @@ final class Spool {
     @Nullable
     Entry open(Delivery delivery, int propertyBytes) throws IOException {
         long bytes = (long) BLOCK_BYTES + propertyBytes + delivery.bodyBytes();
-        if (!tryReserve(bytes, dataDirectory.toFile().getUsableSpace())) {
+        if (!tryReserve(bytes, dataDir.toFile().getUsableSpace())) {
             return null;
         }
         try {
             return new Entry(
-                    delivery, propertyBytes, bytes, Files.createTempFile(Files.createDirectories(directory), "", ""));
+                    delivery, propertyBytes, bytes, Files.createTempFile(Files.createDirectories(dir), "", ""));
         } catch (IOException e) {
             release(bytes);
             throw e;

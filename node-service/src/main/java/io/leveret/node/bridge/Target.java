@@ -62,9 +62,9 @@ interface Target {
     /**
      * Queries whether the target queue's consumers are waiting for messages. Non-blocking and thread-safe.
      *
-     * @param consumersGoneCallback see {@link QueueHandle#demand}
+     * @param onNoConsumers see {@link QueueHandle#demand}
      */
-    CompletionStage<QueueDemand> queryDemand(Runnable consumersGoneCallback);
+    CompletionStage<QueueDemand> queryDemand(Runnable onNoConsumers);
 
     void close();
 }

@@ -107,19 +107,18 @@ final class Transfer {
 
     /** Acknowledges confirmed messages at the source, and returns how many of the tags were still unconfirmed. */
     int onConfirmed(List<Long> tags) {
-        List<Long> confirmedTags =
-                tags.stream().filter(unconfirmed::containsKey).toList();
-        confirmedTags.forEach(unconfirmed::remove);
-        long oldestHeldTag = Math.min(firstTag(waiting), firstTag(unconfirmed));
+        List<Long> confirmed = tags.stream().filter(unconfirmed::containsKey).toList();
+        confirmed.forEach(unconfirmed::remove);
+        long oldestHeld = Math.min(firstTag(waiting), firstTag(unconfirmed));
         // A single multiple-ack covers all tags below the oldest message that is still held.
-        confirmedTags.stream()
-                .filter(tag -> tag < oldestHeldTag)
+        confirmed.stream()
+                .filter(tag -> tag < oldestHeld)
                 .reduce(Math::max)
                 .ifPresent(lastTag -> actions.acknowledge(lastTag, true));
-        confirmedTags.stream().filter(tag -> tag > oldestHeldTag).forEach(tag -> actions.acknowledge(tag, false));
-        serialPublishesLeft = Math.max(0, serialPublishesLeft - confirmedTags.size());
+        confirmed.stream().filter(tag -> tag > oldestHeld).forEach(tag -> actions.acknowledge(tag, false));
+        serialPublishesLeft = Math.max(0, serialPublishesLeft - confirmed.size());
         publishPending();
-        return confirmedTags.size();
+        return confirmed.size();
     }
 
     private static long firstTag(NavigableMap<Long, SourceMessage> messages) {

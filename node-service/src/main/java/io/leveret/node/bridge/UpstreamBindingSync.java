@@ -25,22 +25,20 @@ final class UpstreamBindingSync {
     private static final List<String> SUFFIXES = List.of("A", "B", "C");
 
     private static final Map<String, Object> RELAY_ARGUMENTS = Map.of("x-internal-purpose", "federation");
-    private static final UpstreamBinding CATCH_ALL_BINDING = new UpstreamBinding("", Map.of());
+    private static final UpstreamBinding CATCH_ALL = new UpstreamBinding("", Map.of());
 
     private final Topology topology;
     private final SourceSpec.FederatedExchange spec;
-    private final Function<String, Set<UpstreamBinding>> desiredBindings;
+    private final Function<String, Set<UpstreamBinding>> bindings;
     private final Set<UpstreamBinding> currentBindings = new HashSet<>();
     private String suffix = "";
 
-    /** @param desiredBindings returns the currently desired bindings for the relay with a given suffix */
+    /** @param bindings returns the currently desired bindings for the relay with a given suffix */
     UpstreamBindingSync(
-            Topology topology,
-            SourceSpec.FederatedExchange spec,
-            Function<String, Set<UpstreamBinding>> desiredBindings) {
+            Topology topology, SourceSpec.FederatedExchange spec, Function<String, Set<UpstreamBinding>> bindings) {
         this.topology = topology;
         this.spec = spec;
-        this.desiredBindings = desiredBindings;
+        this.bindings = bindings;
     }
 
     private String relayName(String relaySuffix) {
@@ -59,7 +57,7 @@ final class UpstreamBindingSync {
         suffix = allocateSuffix();
         topology.declareRelay(relayName(suffix), RELAY_ARGUMENTS);
         refresh();
-        topology.bindQueue(spec.queue(), relayName(suffix), CATCH_ALL_BINDING);
+        topology.bindQueue(spec.queue(), relayName(suffix), CATCH_ALL);
         for (String candidate : SUFFIXES) {
             if (!candidate.equals(suffix)) {
                 topology.deleteExchange(relayName(candidate));
@@ -80,7 +78,7 @@ final class UpstreamBindingSync {
 
     /** Adds and removes upstream bindings to match the local exchange. */
     void refresh() throws BridgeException {
-        Set<UpstreamBinding> desired = desiredBindings.apply(suffix);
+        Set<UpstreamBinding> desired = bindings.apply(suffix);
         for (UpstreamBinding binding : desired) {
             if (currentBindings.add(binding)) {
                 topology.bindExchange(relayName(suffix), spec.exchange(), binding);

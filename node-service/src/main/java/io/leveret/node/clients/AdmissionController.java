@@ -50,7 +50,7 @@ public final class AdmissionController {
 
     private final ServerLimits limits;
     private final Permissions permissions;
-    private final RemoteUsageProvider remoteUsageProvider;
+    private final RemoteUsageProvider remote;
     private volatile LongSupplier availableHeap = () -> Long.MAX_VALUE;
     /** Entries are removed when they reach zero. */
     private final ConcurrentMap<Key, Count> counts = new ConcurrentHashMap<>();
@@ -58,11 +58,10 @@ public final class AdmissionController {
     private final AtomicInteger jitter;
 
     /** @param seed the initial jitter value, which must differ between nodes */
-    AdmissionController(
-            ServerLimits limits, Permissions permissions, RemoteUsageProvider remoteUsageProvider, int seed) {
+    AdmissionController(ServerLimits limits, Permissions permissions, RemoteUsageProvider remote, int seed) {
         this.limits = limits;
         this.permissions = permissions;
-        this.remoteUsageProvider = remoteUsageProvider;
+        this.remote = remote;
         this.jitter = new AtomicInteger(seed);
     }
 
@@ -83,21 +82,21 @@ public final class AdmissionController {
         }
     }
 
-    private record VhostConnectionsKey(VhostName vhost) implements Key {
+    private record VhostConnections(VhostName vhost) implements Key {
         @Override
         public Count countIn(Usage usage) {
             return usage.vhostConnections();
         }
     }
 
-    private record UserConnectionsKey(UserName user) implements Key {
+    private record UserConnections(UserName user) implements Key {
         @Override
         public Count countIn(Usage usage) {
             return usage.userConnections();
         }
     }
 
-    private record UserChannelsKey(UserName user) implements Key {
+    private record UserChannels(UserName user) implements Key {
         @Override
         public Count countIn(Usage usage) {
             return usage.channels();
@@ -110,28 +109,26 @@ public final class AdmissionController {
      * An amount that a permit requests against one limit, with the error message for exceeding it. A negative maximum
      * means no limit.
      */
-    private record Claim(Key key, int amount, long max, String errorMessage) {
-        Claim(Key key, long max, String errorMessage) {
-            this(key, 1, max, errorMessage);
+    private record Claim(Key key, int amount, long max, String error) {
+        Claim(Key key, long max, String error) {
+            this(key, 1, max, error);
         }
     }
 
     /** @param table client-supplied properties or arguments that the node retains, and so counts as heap */
     private Claim heapClaim(int kib, Map<String, ?> table) {
         long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
-        String errorMessage = "the connections, channels and consumers of this node have reached their limit of "
+        String error = "the connections, channels and consumers of this node have reached their limit of "
                 + (maxBytes >> 20) + " MiB, "
                 + (maxBytes < limits.maxClientBytes() ? "the heap that its definitions leave" : "half of its heap")
                 + ". Close some, or raise -Xmx";
-        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), maxBytes / KIB, errorMessage);
+        return new Claim(HEAP, kib + (int) (HeapEstimate.of(table) / KIB), maxBytes / KIB, error);
     }
 
     /** Returns this node's counts for a user and vhost. */
     Usage usage(UserName user, VhostName vhost) {
         return new Usage(
-                count(new VhostConnectionsKey(vhost)),
-                count(new UserConnectionsKey(user)),
-                count(new UserChannelsKey(user)));
+                count(new VhostConnections(vhost)), count(new UserConnections(user)), count(new UserChannels(user)));
     }
 
     private Count count(Key key) {
@@ -149,12 +146,12 @@ public final class AdmissionController {
                         limits.maxConnections(),
                         "connection refused: node connection limit (" + limits.maxConnections() + ") is reached"),
                 new Claim(
-                        new VhostConnectionsKey(vhost),
+                        new VhostConnections(vhost),
                         vhostLimit,
                         "access to vhost '" + vhost + "' refused for user '" + user + "': connection limit ("
                                 + vhostLimit + ") is reached"),
                 new Claim(
-                        new UserConnectionsKey(user),
+                        new UserConnections(user),
                         userLimit,
                         "connection refused for user '" + user + "': user connection limit (" + userLimit
                                 + ") is reached"));
@@ -172,7 +169,7 @@ public final class AdmissionController {
                         "number of channels opened on this node has reached the maximum allowed limit of ("
                                 + limits.maxChannels() + ")"),
                 new Claim(
-                        new UserChannelsKey(user),
+                        new UserChannels(user),
                         userLimit,
                         "number of channels opened for user '" + user
                                 + "' has reached the maximum allowed user limit of (" + userLimit + ")"));
@@ -253,15 +250,13 @@ public final class AdmissionController {
             if (clusterClaims.isEmpty()) {
                 grant();
             } else {
-                remoteUsageProvider
-                        .query(user, vhost)
-                        .thenAccept(remoteUsage -> decide(clusterClaims, remoteUsage, attempt));
+                remote.query(user, vhost).thenAccept(usage -> decide(clusterClaims, usage, attempt));
             }
         }
 
-        private void decide(List<Claim> clusterClaims, Usage remoteUsage, int attempt) {
+        private void decide(List<Claim> clusterClaims, Usage usage, int attempt) {
             for (Claim claim : clusterClaims) {
-                Count total = count(claim.key()).plus(claim.key().countIn(remoteUsage));
+                Count total = count(claim.key()).plus(claim.key().countIn(usage));
                 boolean isContested = total.open() + total.pending() > claim.max();
                 if (total.open() >= claim.max() || (isContested && attempt >= MAX_ATTEMPTS)) {
                     refuse(claim);
@@ -286,7 +281,7 @@ public final class AdmissionController {
 
         private void refuse(Claim claim) {
             release();
-            decision.complete(claim.errorMessage());
+            decision.complete(claim.error());
         }
     }
 }

@@ -16,10 +16,10 @@ public final class ClientErrorMapper {
     private ClientErrorMapper() {}
 
     /** Returns the error for the client. An unexpected exception is logged, and reported as an internal error. */
-    public static BrokerException toClientError(Throwable thrown) {
-        BrokerException refusal = mapExpected(unwrap(thrown));
+    public static BrokerException toClientError(Throwable error) {
+        BrokerException refusal = mapExpected(unwrap(error));
         if (refusal == null) {
-            LOG.error("unexpected error in a client operation", unwrap(thrown));
+            LOG.error("unexpected error in a client operation", unwrap(error));
             return new BrokerException(BrokerException.Kind.INTERNAL_ERROR, "internal error");
         }
         return refusal;
@@ -41,8 +41,8 @@ public final class ClientErrorMapper {
     }
 
     /** Strips any {@code CompletionException} wrappers from a stage's failure. */
-    public static Throwable unwrap(Throwable thrown) {
-        Throwable cause = thrown;
+    public static Throwable unwrap(Throwable error) {
+        Throwable cause = error;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }

@@ -49,13 +49,13 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
         }
     }
 
-    void onConnectionOpened(OpenConnection connection) {
+    void onConnectionOpened(OpenConnection conn) {
         BrokerEvents target = activeTarget();
         if (target != null) {
-            ConnectionStatistics stats = connection.statistics();
-            Map<String, Object> fields = identityFields(connection, stats);
-            fields.putAll(socketFields(connection.endpoints()));
-            fields.putAll(tlsFields(connection.endpoints().tls()));
+            ConnectionStatistics stats = conn.statistics();
+            Map<String, Object> fields = identityFields(conn, stats);
+            fields.putAll(socketFields(conn.endpoints()));
+            fields.putAll(tlsFields(conn.endpoints().tls()));
             fields.put("type", "network");
             fields.put("vhost", stats.vhost());
             fields.put("user", stats.user());
@@ -69,15 +69,15 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
         }
     }
 
-    void onConnectionClosed(OpenConnection connection) {
+    void onConnectionClosed(OpenConnection conn) {
         BrokerEvents target = activeTarget();
         if (target != null) {
-            target.publish("connection.closed", identityFields(connection, connection.statistics()));
+            target.publish("connection.closed", identityFields(conn, conn.statistics()));
         }
     }
 
-    private static Map<String, Object> identityFields(OpenConnection connection, ConnectionStatistics stats) {
-        String owner = connection.owner();
+    private static Map<String, Object> identityFields(OpenConnection conn, ConnectionStatistics stats) {
+        String owner = conn.owner();
         String userProvidedName = stats.userProvidedName();
         Map<String, Object> fields = new HashMap<>();
         fields.put("pid", owner);
@@ -123,54 +123,54 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
     }
 
     @Override
-    public void onChannelOpened(ConnectionContext connection, int number) {
+    public void onChannelOpened(ConnectionContext conn, int number) {
         BrokerEvents target = activeTarget();
         if (target != null) {
-            String user = connection.login().user().value();
+            String user = conn.login().user().value();
             target.publish(
                     "channel.created",
                     Map.of(
                             "pid",
-                            channelId(connection, number),
+                            channelId(conn, number),
                             "name",
-                            connection.name() + " (" + number + ")",
+                            conn.name() + " (" + number + ")",
                             "connection",
-                            connection.owner(),
+                            conn.owner(),
                             "number",
                             (long) number,
                             "user",
                             user,
                             "vhost",
-                            connection.vhost().name().value(),
+                            conn.vhost().name().value(),
                             USER_FIELD,
                             user));
         }
     }
 
     @Override
-    public void onChannelClosed(ConnectionContext connection, int number) {
+    public void onChannelClosed(ConnectionContext conn, int number) {
         BrokerEvents target = activeTarget();
         if (target != null) {
             target.publish(
                     "channel.closed",
                     Map.of(
                             "pid",
-                            channelId(connection, number),
+                            channelId(conn, number),
                             USER_FIELD,
-                            connection.login().user().value()));
+                            conn.login().user().value()));
         }
     }
 
-    private static String channelId(ConnectionContext connection, int number) {
-        return connection.owner() + "/" + number;
+    private static String channelId(ConnectionContext conn, int number) {
+        return conn.owner() + "/" + number;
     }
 
     @Override
     public void onConsumerCreated(
-            ConnectionContext connection, int channel, QueueName queue, SubscriptionOptions options, boolean isNoAck) {
+            ConnectionContext conn, int channel, QueueName queue, SubscriptionOptions options, boolean isNoAck) {
         BrokerEvents target = activeTarget();
         if (target != null) {
-            Map<String, Object> fields = consumerFields(connection, channel, queue, options.consumerTag());
+            Map<String, Object> fields = consumerFields(conn, channel, queue, options.consumerTag());
             fields.put("exclusive", options.isExclusive());
             fields.put("ack_required", !isNoAck);
             fields.put("prefetch_count", (long) options.prefetch());
@@ -180,21 +180,21 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
     }
 
     @Override
-    public void onConsumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag) {
+    public void onConsumerDeleted(ConnectionContext conn, int channel, QueueName queue, String tag) {
         BrokerEvents target = activeTarget();
         if (target != null) {
-            target.publish("consumer.deleted", consumerFields(connection, channel, queue, consumerTag));
+            target.publish("consumer.deleted", consumerFields(conn, channel, queue, tag));
         }
     }
 
     private static Map<String, Object> consumerFields(
-            ConnectionContext connection, int channel, QueueName queue, String consumerTag) {
+            ConnectionContext conn, int channel, QueueName queue, String tag) {
         Map<String, Object> fields = new HashMap<>();
-        fields.put("consumer_tag", consumerTag);
+        fields.put("consumer_tag", tag);
         fields.put("queue", queue.value());
         fields.put("vhost", queue.vhost().value());
-        fields.put("channel", channelId(connection, channel));
-        fields.put(USER_FIELD, connection.login().user().value());
+        fields.put("channel", channelId(conn, channel));
+        fields.put(USER_FIELD, conn.login().user().value());
         return fields;
     }
 }

@@ -42,14 +42,14 @@ public final class ClientLogin {
     private final ConnectionRegistry registry;
     private final SerialExecutor executor;
     private final Client client;
-    private final InetAddress clientAddress;
+    private final InetAddress address;
     private AdmissionController.@Nullable Permit permit;
     private @Nullable PermissionChecker permissionChecker;
     private final LoginDelay loginDelay;
     private Cancellable expiryTimer = () -> {};
     private boolean isReleased;
 
-    public enum RejectionReason {
+    public enum Rejection {
         /** The node is stopping, paused or in maintenance. */
         NODE_CLOSED,
         /** The login could not be checked, because too many are pending or the backend is down. */
@@ -63,7 +63,7 @@ public final class ClientLogin {
         /** Whether the connection is still waiting to be admitted. */
         boolean isAwaitingAdmission();
 
-        void refuse(RejectionReason kind, String reason);
+        void refuse(Rejection kind, String reason);
 
         void onLoginError(Throwable failure);
     }
@@ -74,8 +74,8 @@ public final class ClientLogin {
         this.registry = server.connections();
         this.executor = client.executor();
         this.client = client;
-        this.clientAddress = client.endpoints().remote().getAddress();
-        this.loginDelay = new LoginDelay(services.authenticator(), clientAddress, executor, server.clock());
+        this.address = client.endpoints().remote().getAddress();
+        this.loginDelay = new LoginDelay(services.authenticator(), address, executor, server.clock());
     }
 
     /** Prepares client-supplied text for the log: truncates it, and replaces control characters with spaces. */
@@ -92,13 +92,12 @@ public final class ClientLogin {
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
         Authenticator authenticator = services.authenticator();
         await(
-                authenticator.logIn(user, password, clientAddress),
+                authenticator.logIn(user, password, address),
                 login -> {
                     String name = login == null ? user : login.user().value();
                     authenticator
                             .attempts()
-                            .recordAttempt(
-                                    client.endpoints().protocol().metricLabel(), clientAddress, name, login != null);
+                            .recordAttempt(client.endpoints().protocol().metricLabel(), address, name, login != null);
                     String error = login == null ? "user '" + sanitizeForLog(user) + "' - invalid credentials" : null;
                     registry.events().onLogin(client.endpoints(), mechanism, sanitizeForLog(name), error);
                     onResult.accept(login);
@@ -109,31 +108,30 @@ public final class ClientLogin {
     /** Records a failed login that has no user name. */
     public void recordFailureWithoutUser() {
         services.authenticator()
-                .recordAnonymousFailure(client.endpoints().protocol().metricLabel(), clientAddress);
+                .recordAnonymousFailure(client.endpoints().protocol().metricLabel(), address);
     }
 
     private void onLoginCheckFailed(String user, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         String refusal = registry.refusalReason();
         if (refusal != null) {
-            client.refuse(RejectionReason.NODE_CLOSED, refusal);
+            client.refuse(Rejection.NODE_CLOSED, refusal);
         } else if (cause instanceof BackendUnavailableException) {
             // Delay only after earlier failures, such as guesses at an internal user's password.
-            Runnable respond = () -> client.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            Runnable respond = () -> client.refuse(Rejection.OVERLOADED, String.valueOf(cause.getMessage()));
             loginDelay.delayLoginFailure(user, 0, respond, respond);
         } else if (cause instanceof LoginsOverloadedException) {
-            client.refuse(RejectionReason.OVERLOADED, String.valueOf(cause.getMessage()));
+            client.refuse(Rejection.OVERLOADED, String.valueOf(cause.getMessage()));
         } else {
             client.onLoginError(failure);
         }
     }
 
-    /** @param clientProperties retained by the node, and so counted against the heap limit for clients */
-    public void openVhost(
-            Login login, String vhostName, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
+    /** @param properties retained by the node, and so counted against the heap limit for clients */
+    public void openVhost(Login login, String vhostName, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
         String refusal = registry.refusalReason();
         if (refusal != null) {
-            client.refuse(RejectionReason.NODE_CLOSED, refusal);
+            client.refuse(Rejection.NODE_CLOSED, refusal);
             return;
         }
         await(
@@ -142,13 +140,12 @@ public final class ClientLogin {
                         : services.vhosts().lookUp(new VhostName(vhostName)),
                 vhost -> {
                     if (vhost == null) {
-                        client.refuse(RejectionReason.NOT_ALLOWED, "vhost " + vhostName + " not found");
+                        client.refuse(Rejection.NOT_ALLOWED, "vhost " + vhostName + " not found");
                         return;
                     }
                     PermissionChecker checker = services.authenticator().checkerFor(login);
                     permissionChecker = checker;
-                    Runnable check =
-                            () -> checkAccess(checker, vhost, () -> admit(login, vhost, clientProperties, onResult));
+                    Runnable check = () -> checkAccess(checker, vhost, () -> admit(login, vhost, properties, onResult));
                     if (!login.hasInternalPermissions()
                             || services.permissions().hasVhostAccess(login.user(), vhost.name())) {
                         check.run();
@@ -157,8 +154,7 @@ public final class ClientLogin {
                         await(vhost.catchUp(), ignored -> check.run(), failure -> check.run());
                     }
                 },
-                failure -> client.refuse(
-                        RejectionReason.INTERNAL_ERROR, "vhost " + vhostName + " could not be looked up"));
+                failure -> client.refuse(Rejection.INTERNAL_ERROR, "vhost " + vhostName + " could not be looked up"));
     }
 
     private void checkAccess(PermissionChecker checker, VirtualHost vhost, Runnable onResult) {
@@ -169,41 +165,39 @@ public final class ClientLogin {
             return;
         } catch (AccessRefusedException e) {
             client.refuse(
-                    e.outage() == null ? RejectionReason.NOT_ALLOWED : RejectionReason.OVERLOADED,
-                    String.valueOf(e.getMessage()));
+                    e.outage() == null ? Rejection.NOT_ALLOWED : Rejection.OVERLOADED, String.valueOf(e.getMessage()));
             return;
         }
         onResult.run();
     }
 
-    private void admit(
-            Login login, VirtualHost vhost, Map<String, ?> clientProperties, Consumer<VirtualHost> onResult) {
-        permit = registry.admission().requestConnection(login.user(), vhost.name(), clientProperties, executor);
+    private void admit(Login login, VirtualHost vhost, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
+        permit = registry.admission().requestConnection(login.user(), vhost.name(), properties, executor);
         await(
                 permit.decision(),
                 refusal -> {
                     if (refusal == null) {
                         onResult.accept(vhost);
                     } else {
-                        client.refuse(RejectionReason.NOT_ALLOWED, refusal);
+                        client.refuse(Rejection.NOT_ALLOWED, refusal);
                     }
                 },
                 client::onLoginError);
     }
 
     private <T extends @Nullable Object> void await(
-            CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+            CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onError) {
         stage.whenComplete((value, failure) -> executor.run(() -> {
             if (client.isAwaitingAdmission() && failure == null) {
                 onResult.accept(value);
             } else if (client.isAwaitingAdmission()) {
-                onFailure.accept(failure);
+                onError.accept(failure);
             }
         }));
     }
 
     /** Creates the context shared by the connection's channels. The client must have been admitted. */
-    ConnectionContext createContext(Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate readingGate) {
+    ConnectionContext createContext(Login login, VirtualHost vhost, SendBuffer sendBuffer, ReadingGate gate) {
         return new ConnectionContext(
                 client.name(),
                 server.nextOwnerId(),
@@ -213,8 +207,8 @@ public final class ClientLogin {
                 executor,
                 server.clock(),
                 sendBuffer,
-                readingGate,
-                readingGate.window(),
+                gate,
+                gate.window(),
                 server.limits(),
                 registry.admission(),
                 registry.events());
@@ -251,14 +245,14 @@ public final class ClientLogin {
      * @param onCheckFailed receives the reason if the token could not be checked
      */
     public void updateSecret(byte[] secret, Consumer<@Nullable String> onResult, Consumer<String> onCheckFailed) {
-        Login currentLogin = client.context().login();
-        if (!currentLogin.link().usesTokens()) {
+        Login current = client.context().login();
+        if (!current.link().usesTokens()) {
             onResult.accept(null);
             return;
         }
-        LoginChain.Attempt attempt = new LoginChain.Attempt("", secret, clientAddress);
+        LoginChain.Attempt attempt = new LoginChain.Attempt("", secret, address);
         services.authenticator()
-                .logIn(attempt, currentLogin.link()::equals)
+                .logIn(attempt, current.link()::equals)
                 .whenComplete((login, failure) -> executor.run(() -> {
                     if (failure == null) {
                         onResult.accept(renew(client.context(), login));
@@ -275,11 +269,11 @@ public final class ClientLogin {
             return "the new token is for user '" + login.user() + "', and the connection for '"
                     + context.login().user() + "'";
         }
-        AccessCheck accessCheck = AccessCheck.vhost(context.vhost().name(), login.peerHost());
-        if (Boolean.FALSE.equals(services.authenticator().authorizerFor(login).checkLocally(accessCheck))) {
-            return "the new token gives no access to vhost '" + accessCheck.vhost() + "'";
+        AccessCheck check = AccessCheck.vhost(context.vhost().name(), login.peerHost());
+        if (Boolean.FALSE.equals(services.authenticator().authorizerFor(login).checkLocally(check))) {
+            return "the new token gives no access to vhost '" + check.vhost() + "'";
         }
-        context.permissionChecker().renew(services.authenticator().checkerFor(login));
+        context.permissions().renew(services.authenticator().checkerFor(login));
         scheduleCloseAtExpiry(login);
         return null;
     }

@@ -36,7 +36,7 @@ public final class ClientServer implements AutoCloseable {
      * Sizes each read to hold many messages, but reads a socket only once per batch. A consumer may be sent more than
      * that, so a fast publisher cannot starve a consumer on the same loop.
      */
-    private static final RecvByteBufAllocator RECEIVE_BUFFER_ALLOCATOR =
+    private static final RecvByteBufAllocator READ_ALLOCATOR =
             new AdaptiveRecvByteBufAllocator(1 << 10, 2 << 10, 128 << 10).maxMessagesPerRead(1);
 
     private static final int TLS_HANDSHAKE_TIMEOUT_SECONDS = 5;
@@ -103,9 +103,8 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /** Limits clients to the heap that is left after the definitions, whose size the supplier reports. */
-    public void shareHeapWith(LongSupplier definitionBytes) {
-        admission.limitHeap(
-                () -> HeapBudget.CLIENTS.limitGivenUsage(definitionBytes.getAsLong(), HeapBudget.heapBytes()));
+    public void shareHeapWith(LongSupplier usedBytes) {
+        admission.limitHeap(() -> HeapBudget.CLIENTS.limitGivenUsage(usedBytes.getAsLong(), HeapBudget.heapBytes()));
     }
 
     public ConnectionRegistry connections() {
@@ -184,7 +183,7 @@ public final class ClientServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.RECVBUF_ALLOCATOR, RECEIVE_BUFFER_ALLOCATOR)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_ALLOCATOR)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel socket) {

@@ -15,14 +15,14 @@ import io.leveret.node.runtime.SerialExecutor;
  *
  * @param name the connection's name in listings
  * @param owner the connection's id as the owner of exclusive queues
- * @param permissionChecker checks the user's permissions in the vhost
+ * @param permissions checks the user's permissions in the vhost
  */
 public record ConnectionContext(
         String name,
         String owner,
         Login login,
         VirtualHost vhost,
-        PermissionChecker permissionChecker,
+        PermissionChecker permissions,
         SerialExecutor executor,
         NodeClock clock,
         SendBuffer sendBuffer,
@@ -34,19 +34,15 @@ public record ConnectionContext(
 
     /** Listener for the channels and consumers of all connections. Called on the connection's event loop. */
     public interface LifecycleListener {
-        void onChannelOpened(ConnectionContext connection, int channel);
+        void onChannelOpened(ConnectionContext conn, int channel);
 
-        void onChannelClosed(ConnectionContext connection, int channel);
+        void onChannelClosed(ConnectionContext conn, int channel);
 
         /** @param isNoAck whether the client consumes without acknowledgements */
         void onConsumerCreated(
-                ConnectionContext connection,
-                int channel,
-                QueueName queue,
-                SubscriptionOptions options,
-                boolean isNoAck);
+                ConnectionContext conn, int channel, QueueName queue, SubscriptionOptions options, boolean isNoAck);
 
-        void onConsumerDeleted(ConnectionContext connection, int channel, QueueName queue, String consumerTag);
+        void onConsumerDeleted(ConnectionContext conn, int channel, QueueName queue, String tag);
     }
 
     /** Returns the trace context for one of this connection's channels. */

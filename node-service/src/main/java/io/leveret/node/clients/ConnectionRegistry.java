@@ -41,7 +41,7 @@ public final class ConnectionRegistry {
     private boolean isRefusalPermanent;
     private volatile @Nullable String maintenanceReason;
     private volatile @Nullable String alarmReason;
-    private volatile Set<VhostName> vhostsInSwitchover = Set.of();
+    private volatile Set<VhostName> switchingOver = Set.of();
 
     ConnectionRegistry(AdmissionController admission) {
         this.admission = admission;
@@ -68,16 +68,16 @@ public final class ConnectionRegistry {
 
     /** Returns the statistics of all open connections, excluding those still in their handshake. */
     public CompletionStage<List<ConnectionStatistics>> connections() {
-        return queryAll(connection -> List.of(collectStatistics(connection)));
+        return queryAll(connection -> List.of(collectStats(connection)));
     }
 
-    private ConnectionStatistics collectStatistics(OpenConnection connection) {
-        ConnectionStatistics statistics = connection.statistics();
+    private ConnectionStatistics collectStats(OpenConnection connection) {
+        ConnectionStatistics stats = connection.statistics();
         ClientTotals.Contribution contribution = contributions.get(connection);
         if (contribution != null) {
-            contribution.update(statistics);
+            contribution.update(stats);
         }
-        return statistics;
+        return stats;
     }
 
     /** Returns the totals for all clients, including those that have disconnected. */
@@ -178,8 +178,8 @@ public final class ConnectionRegistry {
 
     /** Blocks the publishers of exactly these vhosts, as an alarm does. */
     public void blockForSwitchover(Set<VhostName> vhosts) {
-        boolean hasAnyEnded = !vhosts.containsAll(vhostsInSwitchover);
-        vhostsInSwitchover = vhosts;
+        boolean hasAnyEnded = !vhosts.containsAll(switchingOver);
+        switchingOver = vhosts;
         if (hasAnyEnded) {
             openConnections.forEach(connection -> connection.executor().run(connection::unblock));
         }
@@ -188,7 +188,7 @@ public final class ConnectionRegistry {
     /** Returns the reason why a vhost's publishers are blocked, or null if they are not. */
     public @Nullable String blockedReason(@Nullable VhostName vhost) {
         String reason = alarmReason;
-        return reason == null && vhost != null && vhostsInSwitchover.contains(vhost)
+        return reason == null && vhost != null && switchingOver.contains(vhost)
                 ? "switchover to another cluster"
                 : reason;
     }
@@ -305,7 +305,7 @@ public final class ConnectionRegistry {
 
     void unregister(OpenConnection connection) {
         connectionsClosed.incrementAndGet();
-        collectStatistics(connection);
+        collectStats(connection);
         contributions.remove(connection);
         events.onConnectionClosed(connection);
     }
@@ -316,10 +316,10 @@ public final class ConnectionRegistry {
 
     public void onChannelClosed(VhostName vhost, ChannelCounters counters) {
         counters.report();
-        for (ChannelStatistics.Exchange exchange : counters.exchanges.snapshot()) {
+        for (ChannelStatistics.Exchange counts : counters.exchanges.snapshot()) {
             exchanges.add(
-                    new ExchangeName(vhost, exchange.exchange()),
-                    new PublishCounts(exchange.publishIn(), exchange.publishOut()));
+                    new ExchangeName(vhost, counts.exchange()),
+                    new PublishCounts(counts.publishIn(), counts.publishOut()));
         }
         channelsClosed.incrementAndGet();
     }

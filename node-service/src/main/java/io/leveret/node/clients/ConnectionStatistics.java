@@ -46,10 +46,10 @@ public record ConnectionStatistics(
      * @param state the reason why it holds or is waiting for that memory
      */
     public record PublishMemoryUsage(long memoryBytes, String state) {
-        static PublishMemoryUsage of(ReadingGate readingGate, IncomingBodies bodies) {
-            PublishWindow window = readingGate.window();
+        static PublishMemoryUsage of(ReadingGate gate, IncomingBodies bodies) {
+            PublishWindow window = gate.window();
             String state;
-            if (readingGate.isWaitingForMemory()) {
+            if (gate.isWaitingForMemory()) {
                 state = "waiting_for_memory";
             } else if (bodies.isReceiving()) {
                 state = "receiving_body";

@@ -8,27 +8,25 @@ import io.leveret.node.runtime.Cancellable;
  * Used on the connection's event loop.
  */
 final class DrainTimeout implements Cancellable {
-    private final ReadingGate readingGate;
+    private final ReadingGate gate;
     private final Runnable onTimeout;
     private final long timeoutNanos;
     private long publishesAtStart;
     private Cancellable timer;
 
     /** Starts the timer. */
-    DrainTimeout(ReadingGate readingGate, Runnable onTimeout, long timeoutNanos) {
-        this.readingGate = readingGate;
+    DrainTimeout(ReadingGate gate, Runnable onTimeout, long timeoutNanos) {
+        this.gate = gate;
         this.onTimeout = onTimeout;
         this.timeoutNanos = timeoutNanos;
-        this.publishesAtStart = readingGate.publishCount();
-        this.timer = readingGate.window().executor().schedule(this::check, timeoutNanos);
+        this.publishesAtStart = gate.publishCount();
+        this.timer = gate.window().executor().schedule(this::check, timeoutNanos);
     }
 
     private void check() {
-        if (readingGate.publishCount() > publishesAtStart
-                || readingGate.isPaused()
-                || readingGate.hasWaitingPublish()) {
-            publishesAtStart = readingGate.publishCount();
-            timer = readingGate.window().executor().schedule(this::check, timeoutNanos);
+        if (gate.publishCount() > publishesAtStart || gate.isPaused() || gate.hasWaitingPublish()) {
+            publishesAtStart = gate.publishCount();
+            timer = gate.window().executor().schedule(this::check, timeoutNanos);
         } else {
             onTimeout.run();
         }

@@ -17,14 +17,14 @@ public record Endpoints(
         InetSocketAddress local,
         @Nullable TlsSession tls,
         ClientProtocol.DisplayNames protocol) {
-    private static final AttributeKey<InetSocketAddress> PROXIED_CLIENT_KEY = AttributeKey.valueOf("proxied client");
-    private static final AttributeKey<InetSocketAddress> PROXY_LISTENER_KEY = AttributeKey.valueOf("proxy's listener");
+    private static final AttributeKey<InetSocketAddress> CLIENT_KEY = AttributeKey.valueOf("proxied client");
+    private static final AttributeKey<InetSocketAddress> LISTENER_KEY = AttributeKey.valueOf("proxy's listener");
 
     public static Endpoints of(Channel socket, ClientProtocol.DisplayNames protocol) {
         return new Endpoints(
                 clientAddress(socket),
-                socket.hasAttr(PROXY_LISTENER_KEY)
-                        ? socket.attr(PROXY_LISTENER_KEY).get()
+                socket.hasAttr(LISTENER_KEY)
+                        ? socket.attr(LISTENER_KEY).get()
                         : (InetSocketAddress) socket.localAddress(),
                 TlsSession.of(socket),
                 protocol);
@@ -32,14 +32,12 @@ public record Endpoints(
 
     /** Records the addresses that a proxy has reported for the client's connection. They override the socket's. */
     static void setProxiedAddresses(Channel socket, InetSocketAddress client, InetSocketAddress proxyListener) {
-        socket.attr(PROXIED_CLIENT_KEY).set(client);
-        socket.attr(PROXY_LISTENER_KEY).set(proxyListener);
+        socket.attr(CLIENT_KEY).set(client);
+        socket.attr(LISTENER_KEY).set(proxyListener);
     }
 
     public static InetSocketAddress clientAddress(Channel socket) {
-        return socket.hasAttr(PROXIED_CLIENT_KEY)
-                ? socket.attr(PROXIED_CLIENT_KEY).get()
-                : (InetSocketAddress) socket.remoteAddress();
+        return socket.hasAttr(CLIENT_KEY) ? socket.attr(CLIENT_KEY).get() : (InetSocketAddress) socket.remoteAddress();
     }
 
     /** Returns the user name from the client's certificate, or an empty string if there is none. */

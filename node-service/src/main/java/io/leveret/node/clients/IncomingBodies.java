@@ -46,7 +46,7 @@ public final class IncomingBodies {
     private final MessagePool pool;
     private final PublishMemory memory;
     private final SerialExecutor executor;
-    private final ReadingGate readingGate;
+    private final ReadingGate gate;
     private final ArrayDeque<Claim> pendingClaims = new ArrayDeque<>();
     private final List<Claim> incompleteClaims = new ArrayList<>();
     private @Nullable Claim waitingClaim;
@@ -60,11 +60,11 @@ public final class IncomingBodies {
     private long stopsAtLastCheck;
     private int secondsWithoutProgress;
 
-    public IncomingBodies(PublishWindow window, SerialExecutor executor, ReadingGate readingGate) {
+    public IncomingBodies(PublishWindow window, SerialExecutor executor, ReadingGate gate) {
         this.pool = window.pool();
         this.memory = window.memory();
         this.executor = executor;
-        this.readingGate = readingGate;
+        this.gate = gate;
     }
 
     /** Receives the decisions about one body, until its reservation is released. */
@@ -135,7 +135,7 @@ public final class IncomingBodies {
         while (waitingClaim == null && !pendingClaims.isEmpty()) {
             pendingClaims.remove().requestMemory();
         }
-        readingGate.setBodyWaiting(waitingClaim != null);
+        gate.setBodyWaiting(waitingClaim != null);
     }
 
     private void scheduleCheck() {
@@ -148,8 +148,8 @@ public final class IncomingBodies {
     private void check() {
         isCheckScheduled = false;
         long progress = receivedBytes + bufferedBytes;
-        boolean wasReadThroughout = readingGate.isReading() && readingGate.stopCount() == stopsAtLastCheck;
-        stopsAtLastCheck = readingGate.stopCount();
+        boolean wasReadThroughout = gate.isReading() && gate.stopCount() == stopsAtLastCheck;
+        stopsAtLastCheck = gate.stopCount();
         if (!wasReadThroughout || progress - bytesAtLastProgress >= MIN_PROGRESS_BYTES) {
             bytesAtLastProgress = progress;
             secondsWithoutProgress = 0;

@@ -14,16 +14,15 @@ import java.net.InetAddress;
  */
 public final class LoginDelay {
     private final LoginThrottle throttle;
-    private final InetAddress clientAddress;
+    private final InetAddress address;
     private final SerialExecutor executor;
     private final NodeClock clock;
     private boolean holdsSlot;
     private Cancellable timer = () -> {};
 
-    public LoginDelay(
-            Authenticator authenticator, InetAddress clientAddress, SerialExecutor executor, NodeClock clock) {
+    public LoginDelay(Authenticator authenticator, InetAddress address, SerialExecutor executor, NodeClock clock) {
         this.throttle = authenticator.throttle();
-        this.clientAddress = clientAddress;
+        this.address = address;
         this.executor = executor;
         this.clock = clock;
     }
@@ -34,7 +33,7 @@ public final class LoginDelay {
      * @param onLimitReached runs immediately instead if too many responses are already delayed
      */
     public void delayLoginFailure(String user, long baseDelayNanos, Runnable respond, Runnable onLimitReached) {
-        delay(baseDelayNanos + throttle.delayNanos(user, clientAddress, clock.nanoTime()), respond, onLimitReached);
+        delay(baseDelayNanos + throttle.delayNanos(user, address, clock.nanoTime()), respond, onLimitReached);
     }
 
     /** @param onLimitReached runs immediately instead if too many responses are already delayed */
@@ -42,7 +41,7 @@ public final class LoginDelay {
         cancel();
         if (nanos == 0) {
             respond.run();
-        } else if (throttle.tryReserveSlot(clientAddress)) {
+        } else if (throttle.tryReserveSlot(address)) {
             holdsSlot = true;
             timer = executor.schedule(respond, nanos);
         } else {
@@ -55,7 +54,7 @@ public final class LoginDelay {
         timer.cancel();
         if (holdsSlot) {
             holdsSlot = false;
-            throttle.releaseSlot(clientAddress);
+            throttle.releaseSlot(address);
         }
     }
 }

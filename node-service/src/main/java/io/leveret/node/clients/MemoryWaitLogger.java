@@ -51,14 +51,14 @@ public final class MemoryWaitLogger {
         executor.schedule(this::check, TimeUnit.SECONDS.toNanos(isLongWait ? MIN_LOG_INTERVAL_SECONDS : CHECK_SECONDS));
     }
 
-    private void log(List<ConnectionStatistics> statistics) {
+    private void log(List<ConnectionStatistics> snapshot) {
         String uses = Arrays.stream(Use.values())
                 .filter(use -> pool.bytes(use) > 0)
                 .map(use -> use.name().toLowerCase(Locale.ROOT) + " " + (pool.bytes(use) >> 10) + " KiB")
                 .collect(Collectors.joining(", "));
-        String holders = statistics.stream()
-                .filter(each -> each.memoryUsage().memoryBytes() > 0)
-                .sorted(Comparator.comparingLong(each -> -each.memoryUsage().memoryBytes()))
+        String holders = snapshot.stream()
+                .filter(stats -> stats.memoryUsage().memoryBytes() > 0)
+                .sorted(Comparator.comparingLong(stats -> -stats.memoryUsage().memoryBytes()))
                 .limit(MAX_LISTED_CONNECTIONS)
                 .map(MemoryWaitLogger::describe)
                 .collect(Collectors.joining("; "));

@@ -29,22 +29,22 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     /** Maximum size of the optional TLV fields of version 2, which are ignored. */
     private static final int MAX_TLV_BYTES = 4_096;
 
-    private final Networks trustedProxies;
+    private final Networks proxies;
     private final Runnable addHandlers;
     private @Nullable Future<?> timeout;
     private boolean isFromProxy;
     private boolean isRefused;
 
     /** @param addHandlers appends the handlers for the data that follows the header */
-    ProxyProtocolHandler(Networks trustedProxies, Runnable addHandlers) {
-        this.trustedProxies = trustedProxies;
+    ProxyProtocolHandler(Networks proxies, Runnable addHandlers) {
+        this.proxies = proxies;
         this.addHandlers = addHandlers;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        isFromProxy = ctx.channel().remoteAddress() instanceof InetSocketAddress sender
-                && trustedProxies.contains(sender.getAddress());
+        isFromProxy =
+                ctx.channel().remoteAddress() instanceof InetSocketAddress peer && proxies.contains(peer.getAddress());
         String description = isFromProxy ? "no complete PROXY protocol header" : "nothing";
         timeout = ctx.executor()
                 .schedule(
@@ -102,7 +102,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
             Endpoints.setProxiedAddresses(
                     ctx.channel(),
                     new InetSocketAddress(
-                            effectiveClientAddress(parseAddress(header.sourceAddress()), proxy), header.sourcePort()),
+                            effectiveAddress(parseAddress(header.sourceAddress()), proxy), header.sourcePort()),
                     new InetSocketAddress(parseAddress(header.destinationAddress()), header.destinationPort()));
         }
     }
@@ -112,7 +112,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Substitutes a remote proxy's address for a loopback client's, which must not pass {@code loopback_users}. */
-    static InetAddress effectiveClientAddress(InetAddress reported, InetAddress proxy) {
+    static InetAddress effectiveAddress(InetAddress reported, InetAddress proxy) {
         return reported.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : reported;
     }
 

@@ -13,27 +13,27 @@ import org.jspecify.annotations.Nullable;
 public final class PublisherBlocker {
     private final ConnectionRegistry registry;
     private final VhostName vhost;
-    private final ReadingGate readingGate;
-    private final Consumer<@Nullable String> clientNotifier;
+    private final ReadingGate gate;
+    private final Consumer<@Nullable String> notifier;
     private @Nullable CompletableFuture<Void> unblocked;
 
     /**
-     * @param clientNotifier notifies the client, with the reason when it is blocked and with null when it is unblocked
+     * @param notifier notifies the client, with the reason when it is blocked and with null when it is unblocked
      */
     public PublisherBlocker(
-            ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> clientNotifier) {
+            ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> notifier) {
         this.registry = registry;
         this.vhost = context.vhost().name();
-        this.readingGate = context.readingGate();
-        this.clientNotifier = clientNotifier;
+        this.gate = context.readingGate();
+        this.notifier = notifier;
     }
 
     public void onPublishStarted() {
         String reason = registry.blockedReason(vhost);
-        if (reason != null && !readingGate.isBlocked()) {
-            readingGate.block();
+        if (reason != null && !gate.isBlocked()) {
+            gate.block();
             unblocked = new CompletableFuture<>();
-            clientNotifier.accept(reason);
+            notifier.accept(reason);
         }
     }
 
@@ -47,8 +47,8 @@ public final class PublisherBlocker {
         CompletableFuture<Void> future = unblocked;
         if (future != null && registry.blockedReason(vhost) == null) {
             unblocked = null;
-            clientNotifier.accept(null);
-            readingGate.unblock();
+            notifier.accept(null);
+            gate.unblock();
             future.complete(null);
         }
     }

@@ -8,14 +8,14 @@ import io.leveret.node.runtime.SerialExecutor;
  * is sent to the client, which may have been waiting for it. Used on the connection's event loop.
  */
 final class ReadCoalescer {
-    private final ReadingGate readingGate;
+    private final ReadingGate gate;
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final ReadCoalescingPolicy policy;
     private long lastPublishCount;
 
-    ReadCoalescer(ReadingGate readingGate, SerialExecutor executor, NodeClock clock) {
-        this.readingGate = readingGate;
+    ReadCoalescer(ReadingGate gate, SerialExecutor executor, NodeClock clock) {
+        this.gate = gate;
         this.executor = executor;
         this.clock = clock;
         this.policy = new ReadCoalescingPolicy(clock.nanoTime());
@@ -23,10 +23,10 @@ final class ReadCoalescer {
 
     /** Called after the frames from a read of this size have been handled. */
     void afterRead(int bytes) {
-        if (bytes > 0 && readingGate.publishCount() != lastPublishCount) {
-            lastPublishCount = readingGate.publishCount();
+        if (bytes > 0 && gate.publishCount() != lastPublishCount) {
+            lastPublishCount = gate.publishCount();
             if (policy.recordRead(clock.nanoTime(), lastPublishCount, bytes)) {
-                readingGate.pause(executor.schedule(readingGate::endPause, ReadCoalescingPolicy.PAUSE_NANOS));
+                gate.pause(executor.schedule(gate::endPause, ReadCoalescingPolicy.PAUSE_NANOS));
             }
         }
     }

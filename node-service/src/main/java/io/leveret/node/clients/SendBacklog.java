@@ -129,14 +129,14 @@ final class SendBacklog {
 
     void add(int bodyBytes, Encoder encoder) {
         if (!isClosed) {
-            int itemUnreadBytes = isEmpty() ? 0 : bodyBytes;
-            add(new LargeBody(bodyBytes, encoder, itemUnreadBytes), bodyBytes, itemUnreadBytes);
+            int unread = isEmpty() ? 0 : bodyBytes;
+            add(new LargeBody(bodyBytes, encoder, unread), bodyBytes, unread);
         }
     }
 
-    private void add(Item item, int bytes, int itemUnreadBytes) {
+    private void add(Item item, int bytes, int unread) {
         inMemory.add(item);
-        unreadBytes += itemUnreadBytes;
+        unreadBytes += unread;
         adjustMemoryUsage(bytes);
         scheduleCheck();
     }
@@ -153,11 +153,11 @@ final class SendBacklog {
             return pollSpooled();
         }
         Item first = inMemory.peek();
-        if (first instanceof LargeBody largeBody) {
-            unreadBytes -= largeBody.unreadBytes;
-            largeBody.unreadBytes = 0;
+        if (first instanceof LargeBody body) {
+            unreadBytes -= body.unreadBytes;
+            body.unreadBytes = 0;
             ByteBuf frames = owner.allocate(bufferBytes);
-            encode(largeBody, frames, bufferBytes / 2);
+            encode(body, frames, bufferBytes / 2);
             return frames;
         } else if (first instanceof EncodedFrames encoded) {
             unreadBytes -= encoded.frames().readableBytes();
@@ -167,12 +167,12 @@ final class SendBacklog {
         return null;
     }
 
-    private void encode(LargeBody largeBody, ByteBuf target, int minBytes) {
-        while (largeBody.offset < largeBody.bytes && target.readableBytes() < minBytes) {
-            largeBody.offset = largeBody.encoder.write(target, largeBody.offset);
+    private void encode(LargeBody body, ByteBuf target, int minBytes) {
+        while (body.offset < body.bytes && target.readableBytes() < minBytes) {
+            body.offset = body.encoder.write(target, body.offset);
         }
-        if (largeBody.offset == largeBody.bytes) {
-            removeFirst(largeBody.bytes);
+        if (body.offset == body.bytes) {
+            removeFirst(body.bytes);
         }
     }
 
@@ -204,23 +204,23 @@ final class SendBacklog {
             isLoading = true;
             ByteBuf target = owner.allocate(first.entry.bytes());
             spool.read(first.entry, target)
-                    .whenComplete((ignored, failure) -> executor.execute(() -> onLoaded(target, failure)));
+                    .whenComplete((ignored, error) -> executor.execute(() -> onLoaded(target, error)));
         }
         return frames;
     }
 
-    private void onLoaded(ByteBuf frames, @Nullable Throwable failure) {
+    private void onLoaded(ByteBuf frames, @Nullable Throwable error) {
         if (isClosed) {
             frames.release();
             return;
         }
         if (spooled.element().unwrittenFrames != null) {
             frames.release();
-        } else if (failure == null) {
+        } else if (error == null) {
             loadedFrames = frames;
         } else {
             frames.release();
-            owner.disconnect("has unsent data in a temporary file that cannot be read (" + failure + ")");
+            owner.disconnect("has unsent data in a temporary file that cannot be read (" + error + ")");
             return;
         }
         isLoading = false;
@@ -268,22 +268,22 @@ final class SendBacklog {
     private void spill() {
         while (isSpilling && pendingWrites < MAX_PENDING_WRITES && canSpill()) {
             ByteBuf frames = owner.allocate((int) Math.min(SPOOL_BUFFER_BYTES, memoryBytes));
-            int itemUnreadBytes = 0;
+            int unread = 0;
             while (!inMemory.isEmpty() && frames.readableBytes() < SPOOL_BUFFER_BYTES / 2) {
-                itemUnreadBytes += moveFirst(frames);
+                unread += moveFirst(frames);
             }
-            SpooledFrames next = new SpooledFrames(spool.newEntry(frames.readableBytes()), itemUnreadBytes);
+            SpooledFrames next = new SpooledFrames(spool.newEntry(frames.readableBytes()), unread);
             spooled.add(next);
             int capacity = frames.capacity();
             pendingWrites++;
             spool.memory().addBacklog(capacity);
-            spool.write(next.entry, frames).whenComplete((ignored, failure) -> {
-                if (failure == null) {
+            spool.write(next.entry, frames).whenComplete((ignored, error) -> {
+                if (error == null) {
                     frames.release();
                     spool.memory().addBacklog(-capacity);
                     executor.execute(this::onWritten);
                 } else {
-                    executor.execute(() -> onWriteFailed(next, frames, failure));
+                    executor.execute(() -> onWriteFailed(next, frames, error));
                 }
             });
         }
@@ -292,11 +292,11 @@ final class SendBacklog {
     /** Moves the first item, or a chunk of it, into the buffer. Returns how much of {@link #unreadBytes} was moved. */
     private int moveFirst(ByteBuf target) {
         Item first = inMemory.element();
-        if (first instanceof LargeBody largeBody) {
-            int from = largeBody.offset;
-            encode(largeBody, target, SPOOL_BUFFER_BYTES / 2);
-            int movedBytes = Math.min(largeBody.unreadBytes, largeBody.offset - from);
-            largeBody.unreadBytes -= movedBytes;
+        if (first instanceof LargeBody body) {
+            int from = body.offset;
+            encode(body, target, SPOOL_BUFFER_BYTES / 2);
+            int movedBytes = Math.min(body.unreadBytes, body.offset - from);
+            body.unreadBytes -= movedBytes;
             return movedBytes;
         }
         ByteBuf frames = ((EncodedFrames) first).frames();
@@ -314,7 +314,7 @@ final class SendBacklog {
     }
 
     /** Keeps the frames in memory, so that the client still receives them if it resumes reading. */
-    private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable failure) {
+    private void onWriteFailed(SpooledFrames failed, ByteBuf frames, Throwable error) {
         pendingWrites--;
         if (!spooled.contains(failed) || (failed == spooled.peek() && loadedFrames != null)) {
             spool.memory().addBacklog(-frames.capacity());
@@ -323,7 +323,7 @@ final class SendBacklog {
         }
         if (!isFailureLogged) {
             isFailureLogged = true;
-            LOG.warn("cannot write the temporary files of client {}: {}", owner.name(), failure.toString());
+            LOG.warn("cannot write the temporary files of client {}: {}", owner.name(), error.toString());
         }
         failedWrites++;
         failed.unwrittenFrames = frames.readerIndex(0);
@@ -334,9 +334,9 @@ final class SendBacklog {
     /**
      * Discards all queued frames, and any that are added later. Idempotent.
      *
-     * @param leadingFramesConsumer takes ownership of the encoded frames that precede any large body or spooled entry
+     * @param leadingFrames takes ownership of the encoded frames that precede any large body or spooled entry
      */
-    void close(Consumer<ByteBuf> leadingFramesConsumer) {
+    void close(Consumer<ByteBuf> leadingFrames) {
         isClosed = true;
         isSpilling = false;
         boolean isLeading = spooled.isEmpty();
@@ -344,7 +344,7 @@ final class SendBacklog {
             if (!(item instanceof EncodedFrames encoded)) {
                 isLeading = false;
             } else if (isLeading) {
-                leadingFramesConsumer.accept(encoded.frames());
+                leadingFrames.accept(encoded.frames());
             } else {
                 encoded.frames().release();
             }

@@ -31,11 +31,11 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
 
     private static final int MIN_BUFFER_BYTES = 4 << 10;
     /** Maximum buffer size while direct memory is scarce. */
-    private static final int LOW_MEMORY_BUFFER_BYTES = 16 << 10;
+    private static final int SCARCE_BUFFER_BYTES = 16 << 10;
 
     private static final WriteBufferWaterMark DEFAULT_WATER_MARKS = new WriteBufferWaterMark(128 << 10, 512 << 10);
-    private static final WriteBufferWaterMark LOW_MEMORY_WATER_MARKS =
-            new WriteBufferWaterMark(LOW_MEMORY_BUFFER_BYTES / 2, LOW_MEMORY_BUFFER_BYTES);
+    private static final WriteBufferWaterMark SCARCE_WATER_MARKS =
+            new WriteBufferWaterMark(SCARCE_BUFFER_BYTES / 2, SCARCE_BUFFER_BYTES);
     /** A body of at least this size is encoded incrementally, as the socket accepts it. */
     public static final int LARGE_BODY_BYTES = 512 << 10;
     /** Maximum backlog writes per flush, so that a fast socket does not monopolise the event loop. */
@@ -43,10 +43,10 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
 
     private final Channel socket;
     private final SerialExecutor executor;
-    private final Runnable writableCallback;
+    private final Runnable onWritable;
     private final Consumer<String> closeConnection;
-    private final SlowClientMonitor slowClientMonitor;
-    private final ReadingGate readingGate;
+    private final SlowClientMonitor monitor;
+    private final ReadingGate gate;
     private final Runnable flushTask = this::flush;
     private final SendBacklog backlog;
 
@@ -91,34 +91,31 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     }
 
     /**
-     * @param readingGate stopped while the client has too much unread data
-     * @param writableCallback runs on the loop when queues may deliver again after {@link #isWritable} was false
+     * @param gate stopped while the client has too much unread data
+     * @param onWritable runs on the loop when queues may deliver again after {@link #isWritable} was false
      * @param closeConnection closes the connection; runs on the loop, with the reason for the log
      */
     public SendBuffer(
             Channel socket,
             SerialExecutor executor,
-            ReadingGate readingGate,
+            ReadingGate gate,
             SendSpool spool,
-            Runnable writableCallback,
+            Runnable onWritable,
             Consumer<String> closeConnection) {
         this.socket = socket;
         this.executor = executor;
-        this.writableCallback = writableCallback;
+        this.onWritable = onWritable;
         this.closeConnection = closeConnection;
-        this.readingGate = readingGate;
+        this.gate = gate;
         this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
         socket.config().setWriteBufferWaterMark(DEFAULT_WATER_MARKS);
-        this.slowClientMonitor = new SlowClientMonitor(
-                this,
-                executor,
-                readingGate,
-                () -> closeConnection.accept("is not reading from its socket (send timeout)"));
+        this.monitor = new SlowClientMonitor(
+                this, executor, gate, () -> closeConnection.accept("is not reading from its socket (send timeout)"));
     }
 
     /** Whether the client has so much unread data that its commands must wait. */
     public boolean isSlowReader() {
-        return slowClientMonitor.isBacklogged();
+        return monitor.isBacklogged();
     }
 
     /** Whether queues may deliver more. May be called from any thread, so the result is only a hint. */
@@ -131,7 +128,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         finishBuffer();
         backlog.add(bodyBytes, encoder::write);
         hasBacklog = true;
-        slowClientMonitor.checkBacklog();
+        monitor.checkBacklog();
     }
 
     /** Sends the buffer, then closes the socket. Frames that are queued on disk or behind a large body are dropped. */
@@ -158,7 +155,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     /** Discards all pending frames after the socket has closed. */
     public void discard() {
         isShutdownPending = false;
-        slowClientMonitor.stop();
+        monitor.stop();
         backlog.close(ByteBuf::release);
         hasBacklog = false;
         if (buffer != null) {
@@ -219,9 +216,9 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     private void adaptToMemory() {
         boolean isScarce = DirectMemory.isScarce();
         if (isScarce == (maxBufferBytes == MAX_BUFFER_BYTES)) {
-            maxBufferBytes = isScarce ? LOW_MEMORY_BUFFER_BYTES : MAX_BUFFER_BYTES;
+            maxBufferBytes = isScarce ? SCARCE_BUFFER_BYTES : MAX_BUFFER_BYTES;
             nextCapacity = Math.min(nextCapacity, maxBufferBytes);
-            socket.config().setWriteBufferWaterMark(isScarce ? LOW_MEMORY_WATER_MARKS : DEFAULT_WATER_MARKS);
+            socket.config().setWriteBufferWaterMark(isScarce ? SCARCE_WATER_MARKS : DEFAULT_WATER_MARKS);
         }
     }
 
@@ -252,7 +249,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
             backlog.add(finished);
             hasBacklog = true;
         }
-        slowClientMonitor.checkBacklog();
+        monitor.checkBacklog();
     }
 
     private void write(ByteBuf frames) {
@@ -282,13 +279,13 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         if (!backlog.isEmpty()) {
             flush();
         }
-        slowClientMonitor.checkBacklog();
+        monitor.checkBacklog();
         return isWritable();
     }
 
     private void flush() {
         isFlushScheduled = false;
-        readingGate.endPause();
+        gate.endPause();
         adaptToMemory();
         boolean wasFull = isFull;
         finishBuffer();
@@ -309,9 +306,9 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         isFull = false;
         if ((wasFull || hadBacklog) && isWritable()) {
             // Run as a separate task, so that one fast consumer does not monopolise the event loop.
-            executor.execute(writableCallback);
+            executor.execute(onWritable);
         }
-        slowClientMonitor.onFlushed();
+        monitor.onFlushed();
         if (isShutdownPending && !hasBacklog) {
             shutDown();
         }

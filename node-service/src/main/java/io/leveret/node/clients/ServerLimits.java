@@ -13,7 +13,7 @@ import io.leveret.node.runtime.HeapBudget;
 public record ServerLimits(
         long maxConnections, long maxChannels, int maxMessageBytes, long maxClientBytes, ConsumerLimits consumers) {
     /** Upper bound for {@code maxMessageBytes}. A larger body would not fit into an inter-node frame. */
-    public static final int MESSAGE_BYTES_HARD_LIMIT = 128 << 20;
+    public static final int BODY_BYTES_LIMIT = 128 << 20;
 
     /**
      * Returns RabbitMQ's defaults, with a lower body limit on a small heap. Clients may use half of the heap.
@@ -24,7 +24,7 @@ public record ServerLimits(
         return new ServerLimits(
                 -1,
                 -1,
-                (int) Math.max(1, Math.min(MESSAGE_BYTES_HARD_LIMIT, HeapBudget.LARGEST_BODY.bytesFor(heapBytes))),
+                (int) Math.max(1, Math.min(BODY_BYTES_LIMIT, HeapBudget.LARGEST_BODY.bytesFor(heapBytes))),
                 HeapBudget.CLIENTS.bytesFor(heapBytes));
     }
 
@@ -33,9 +33,9 @@ public record ServerLimits(
     }
 
     public ServerLimits {
-        if (maxMessageBytes < 1 || maxMessageBytes > MESSAGE_BYTES_HARD_LIMIT) {
+        if (maxMessageBytes < 1 || maxMessageBytes > BODY_BYTES_LIMIT) {
             throw new IllegalArgumentException(
-                    "maxMessageBytes is " + maxMessageBytes + ", not within 1 to " + MESSAGE_BYTES_HARD_LIMIT);
+                    "maxMessageBytes is " + maxMessageBytes + ", not within 1 to " + BODY_BYTES_LIMIT);
         }
     }
 }

@@ -24,11 +24,11 @@ public final class SlowClientMonitor {
 
     private final OutputCounters output;
     private final SerialExecutor executor;
-    private final ReadingGate readingGate;
+    private final ReadingGate gate;
     private final Runnable onTimeout;
     private boolean isBacklogged;
     private boolean isTimerRunning;
-    private long acceptedBytesAtTimerStart;
+    private long acceptedAtStart;
     private Cancellable timer = () -> {};
 
     /** The connection's output counters. */
@@ -40,10 +40,10 @@ public final class SlowClientMonitor {
         long pendingBytes();
     }
 
-    SlowClientMonitor(OutputCounters output, SerialExecutor executor, ReadingGate readingGate, Runnable onTimeout) {
+    SlowClientMonitor(OutputCounters output, SerialExecutor executor, ReadingGate gate, Runnable onTimeout) {
         this.output = output;
         this.executor = executor;
-        this.readingGate = readingGate;
+        this.gate = gate;
         this.onTimeout = onTimeout;
     }
 
@@ -52,10 +52,10 @@ public final class SlowClientMonitor {
         long pending = output.pendingBytes();
         if (!isBacklogged && pending > MAX_UNREAD_BYTES) {
             isBacklogged = true;
-            readingGate.setSlowReader(true);
+            gate.setSlowReader(true);
         } else if (isBacklogged && pending < MAX_UNREAD_BYTES / 2) {
             isBacklogged = false;
-            readingGate.setSlowReader(false);
+            gate.setSlowReader(false);
         }
     }
 
@@ -73,7 +73,7 @@ public final class SlowClientMonitor {
 
     private void startTimer() {
         isTimerRunning = true;
-        acceptedBytesAtTimerStart = output.acceptedBytes();
+        acceptedAtStart = output.acceptedBytes();
         timer = executor.schedule(this::checkProgress, TimeUnit.SECONDS.toNanos(MAX_STALL_SECONDS));
     }
 
@@ -82,7 +82,7 @@ public final class SlowClientMonitor {
         if (output.pendingBytes() == 0) {
             return;
         }
-        if (output.acceptedBytes() <= acceptedBytesAtTimerStart) {
+        if (output.acceptedBytes() <= acceptedAtStart) {
             onTimeout.run();
         } else {
             startTimer();

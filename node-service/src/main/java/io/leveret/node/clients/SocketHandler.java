@@ -33,7 +33,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     /** An attribute rather than a pipeline event, because the pipeline is torn down when the socket closes. */
     private static final AttributeKey<Runnable> REPLAY = AttributeKey.valueOf(SocketHandler.class, "replay");
 
-    private final Function<SerialExecutor, ClientConnection> connectionFactory;
+    private final Function<SerialExecutor, ClientConnection> factory;
     private final EventLoops loops;
     private final FaultHandler faultHandler;
 
@@ -45,9 +45,8 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
     /** Non-null while the connection is still processing input after its socket has closed. */
     private @Nullable Cancellable drainTimeout;
 
-    SocketHandler(
-            Function<SerialExecutor, ClientConnection> connectionFactory, EventLoops loops, FaultHandler faultHandler) {
-        this.connectionFactory = connectionFactory;
+    SocketHandler(Function<SerialExecutor, ClientConnection> factory, EventLoops loops, FaultHandler faultHandler) {
+        this.factory = factory;
         this.loops = loops;
         this.faultHandler = faultHandler;
     }
@@ -61,7 +60,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         IsolatingExecutor executor = new IsolatingExecutor(
                 loops.executorFor(ctx.channel()), cause -> onUnexpectedError(ctx.channel(), cause));
         ctx.channel().attr(REPLAY).set(() -> replayUnconsumed(ctx));
-        connection = connectionFactory.apply(executor);
+        connection = factory.apply(executor);
     }
 
     @SuppressWarnings("IllegalCatch") // mirrors the pipeline's exception handling for a read
@@ -92,14 +91,13 @@ final class SocketHandler extends ChannelInboundHandlerAdapter {
         int newBytes = in.readableBytes();
         ByteBuf previous = unconsumed;
         unconsumed = null;
-        ByteBuf cumulation =
-                previous == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), previous, in);
-        current.onBytesReceived(cumulation, newBytes);
-        if (cumulation.isReadable() && connection != null) {
+        ByteBuf buf = previous == null ? in : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), previous, in);
+        current.onBytesReceived(buf, newBytes);
+        if (buf.isReadable() && connection != null) {
             // Discard the consumed bytes, because a busy client's reads rarely end on a frame boundary.
-            unconsumed = cumulation.discardSomeReadBytes();
+            unconsumed = buf.discardSomeReadBytes();
         } else {
-            cumulation.release();
+            buf.release();
         }
         if (drainTimeout != null && !current.hasPausedInput(unconsumed != null)) {
             drainTimeout.cancel();

@@ -45,17 +45,16 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
             return; // the same failure is reported twice
         }
         hasFailed = true;
-        Throwable rootCause = cause;
-        while (rootCause.getCause() != null) {
-            rootCause = rootCause.getCause();
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
         }
-        LOG.warn(
-                "TLS handshake with {} failed: {}", Endpoints.clientAddress(ctx.channel()), describeFailure(rootCause));
+        LOG.warn("TLS handshake with {} failed: {}", Endpoints.clientAddress(ctx.channel()), describe(root));
         ctx.close();
     }
 
     /** Describes the failure on a single line, regardless of what the client sent. */
-    private static String describeFailure(Throwable cause) {
+    private static String describe(Throwable cause) {
         if (cause instanceof NotSslRecordException) {
             return "the client does not speak TLS";
         } else if (cause instanceof IOException && cause.getMessage() == null) {

@@ -39,8 +39,8 @@ public record TlsSession(
      */
     public record Peer(String subject, String commonName, String issuer, String validity) {
         /** Returns the user name from the certificate, or an empty string if it has none. */
-        public String user(TlsConfig.UserNameSource userNameSource) {
-            return userNameSource == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
+        public String user(TlsConfig.UserNameSource source) {
+            return source == TlsConfig.UserNameSource.COMMON_NAME ? commonName : subject;
         }
     }
 
@@ -69,13 +69,12 @@ public record TlsSession(
         }
     }
 
-    static Peer peer(X509Certificate certificate) {
+    static Peer peer(X509Certificate cert) {
         return new Peer(
-                distinguishedName(certificate.getSubjectX500Principal()),
-                commonName(certificate.getSubjectX500Principal()),
-                distinguishedName(certificate.getIssuerX500Principal()),
-                certificate.getNotBefore().toInstant() + " - "
-                        + certificate.getNotAfter().toInstant());
+                distinguishedName(cert.getSubjectX500Principal()),
+                commonName(cert.getSubjectX500Principal()),
+                distinguishedName(cert.getIssuerX500Principal()),
+                cert.getNotBefore().toInstant() + " - " + cert.getNotAfter().toInstant());
     }
 
     private static String distinguishedName(X500Principal principal) {

@@ -39,38 +39,38 @@ public record AmqpSettings(
     private static final int DEFAULT_PORT = 5_672;
 
     /** @throws ConfigException if a setting is invalid */
-    static AmqpSettings read(EnvironmentSettings settings) {
-        Set<String> mechanisms = new TreeSet<>(settings.list(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
-        for (String each : mechanisms) {
-            if (!AmqpServerConfig.MECHANISMS.contains(each)) {
+    static AmqpSettings read(EnvironmentSettings env) {
+        Set<String> mechanisms = new TreeSet<>(env.list(MECHANISMS, "PLAIN,AMQPLAIN,EXTERNAL"));
+        for (String name : mechanisms) {
+            if (!AmqpServerConfig.MECHANISMS.contains(name)) {
                 throw new ConfigException(
-                        MECHANISMS + ": " + Values.invalid("mechanism", each, "PLAIN, AMQPLAIN or EXTERNAL"));
+                        MECHANISMS + ": " + Values.invalid("mechanism", name, "PLAIN, AMQPLAIN or EXTERNAL"));
             }
         }
-        String locator = settings.string(LOCATOR, "client-local");
+        String locator = env.string(LOCATOR, "client-local");
         if (!LOCATORS.contains(locator)) {
             throw new ConfigException(
                     LOCATOR + ": " + Values.invalid("locator", locator, "client-local, min-masters or random"));
         }
         return new AmqpSettings(
-                settings.listeners("LEVERET_AMQP_PORT", DEFAULT_PORT),
-                settings.seconds("LEVERET_HEARTBEAT", DEFAULT_HEARTBEAT_SECONDS, 0, MAX_HEARTBEAT_SECONDS),
+                env.listeners("LEVERET_AMQP_PORT", DEFAULT_PORT),
+                env.seconds("LEVERET_HEARTBEAT", DEFAULT_HEARTBEAT_SECONDS, 0, MAX_HEARTBEAT_SECONDS),
                 mechanisms,
                 locator,
-                proxies(settings, PROXY_PROTOCOL));
+                proxies(env, PROXY_PROTOCOL));
     }
 
-    /** @param enablingVariable the variable that enables the PROXY protocol for the listeners concerned */
-    static @Nullable Networks proxies(EnvironmentSettings settings, String enablingVariable) {
-        String trustedProxies = settings.optional(PROXIES);
-        if (trustedProxies != null && PROXY_FLAGS.stream().noneMatch(settings::flag)) {
+    /** @param flag the variable that enables the PROXY protocol for the listeners concerned */
+    static @Nullable Networks proxies(EnvironmentSettings env, String flag) {
+        String trusted = env.optional(PROXIES);
+        if (trusted != null && PROXY_FLAGS.stream().noneMatch(env::flag)) {
             throw new ConfigException(PROXIES + " has no effect without " + PROXY_PROTOCOL + "=true (proxy_protocol)");
         }
-        if (!settings.flag(enablingVariable)) {
+        if (!env.flag(flag)) {
             return null;
         }
         try {
-            return trustedProxies == null ? Networks.ALL : new Networks(trustedProxies);
+            return trusted == null ? Networks.ALL : new Networks(trusted);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(PROXIES + ": " + e.getMessage());
         }

@@ -21,26 +21,26 @@ final class AuthSettings {
 
     private AuthSettings() {}
 
-    static ChainSettings read(EnvironmentSettings settings) {
-        ChainLink cachedLink = ChainLink.parse(settings.string(CACHED_BACKEND, AuthBackend.INTERNAL));
+    static ChainSettings read(EnvironmentSettings env) {
+        ChainLink cachedLink = ChainLink.parse(env.string(CACHED_BACKEND, AuthBackend.INTERNAL));
         List<ChainLink> chain = new ArrayList<>();
-        Set<String> cachedBackends = new HashSet<>();
+        Set<String> cached = new HashSet<>();
         Map<String, BackendSettings> backends = new LinkedHashMap<>();
-        for (String each : settings.list(CHAIN, AuthBackend.INTERNAL)) {
-            ChainLink configuredLink = ChainLink.parse(each);
+        for (String entry : env.list(CHAIN, AuthBackend.INTERNAL)) {
+            ChainLink configured = ChainLink.parse(entry);
             ChainLink link = new ChainLink(
-                    configuredLink.authn().equals(CACHE) ? cachedLink.authn() : configuredLink.authn(),
-                    configuredLink.authz().equals(CACHE) ? cachedLink.authz() : configuredLink.authz());
+                    configured.authn().equals(CACHE) ? cachedLink.authn() : configured.authn(),
+                    configured.authz().equals(CACHE) ? cachedLink.authz() : configured.authz());
             chain.add(link);
-            for (Map.Entry<String, String> role : List.of(
-                    Map.entry(configuredLink.authn(), link.authn()), Map.entry(configuredLink.authz(), link.authz()))) {
+            for (Map.Entry<String, String> role :
+                    List.of(Map.entry(configured.authn(), link.authn()), Map.entry(configured.authz(), link.authz()))) {
                 boolean isCached = role.getKey().equals(CACHE);
                 if (!role.getValue().equals(AuthBackend.INTERNAL)) {
                     backends.computeIfAbsent(
-                            role.getValue(), name -> readBackend(name, isCached ? CACHED_BACKEND : CHAIN, settings));
+                            role.getValue(), name -> readBackend(name, isCached ? CACHED_BACKEND : CHAIN, env));
                 }
                 if (isCached) {
-                    cachedBackends.add(role.getValue());
+                    cached.add(role.getValue());
                 }
             }
         }
@@ -50,18 +50,18 @@ final class AuthSettings {
         return new ChainSettings(
                 List.copyOf(chain),
                 backends,
-                Set.copyOf(cachedBackends),
-                cachedBackends.isEmpty() ? Duration.ZERO : settings.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
-                settings.flag("LEVERET_AUTH_CACHE_REFUSALS"),
-                settings.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
-                loopbackUsers(settings));
+                Set.copyOf(cached),
+                cached.isEmpty() ? Duration.ZERO : env.millis("LEVERET_AUTH_CACHE_TTL_MILLIS", 15_000, 1),
+                env.flag("LEVERET_AUTH_CACHE_REFUSALS"),
+                env.seconds("LEVERET_AUTH_EXPIRY_GRACE_SECONDS", 30, 0, 3_600),
+                loopbackUsers(env));
     }
 
-    private static BackendSettings readBackend(String name, String variable, EnvironmentSettings settings) {
+    private static BackendSettings readBackend(String name, String variable, EnvironmentSettings env) {
         return switch (name) {
-            case AuthBackend.LDAP -> LdapVariables.read(settings);
-            case AuthBackend.HTTP -> HttpBackendVariables.read(settings);
-            case AuthBackend.OAUTH2 -> OAuthVariables.read(settings);
+            case AuthBackend.LDAP -> LdapVariables.read(env);
+            case AuthBackend.HTTP -> HttpBackendVariables.read(env);
+            case AuthBackend.OAUTH2 -> OAuthVariables.read(env);
             default ->
                 throw new ConfigException(
                         variable + ": " + Values.invalid("backend", name, "internal, ldap, http or oauth2"));
@@ -72,15 +72,15 @@ final class AuthSettings {
      * Returns the users restricted to loopback connections; empty for {@code none}. Excludes {@code guest} if that user
      * may connect remotely.
      */
-    private static Set<String> loopbackUsers(EnvironmentSettings settings) {
-        String list = settings.string("LEVERET_LOOPBACK_USERS", "guest");
+    private static Set<String> loopbackUsers(EnvironmentSettings env) {
+        String list = env.string("LEVERET_LOOPBACK_USERS", "guest");
         Set<String> users = new HashSet<>();
         if (!list.equals("none")) {
-            for (String each : list.split(",")) {
-                users.add(each.strip());
+            for (String user : list.split(",")) {
+                users.add(user.strip());
             }
         }
-        if (settings.flag("LEVERET_GUEST_REMOTE")) {
+        if (env.flag("LEVERET_GUEST_REMOTE")) {
             users.remove("guest");
         }
         return Set.copyOf(users);

@@ -44,48 +44,48 @@ public record BootstrapSettings(
     private static final String PASSWORD = "LEVERET_DEFAULT_PASS";
 
     /** @throws ConfigException if a setting is invalid */
-    static BootstrapSettings read(EnvironmentSettings settings, String nodeName) {
+    static BootstrapSettings read(EnvironmentSettings env, String nodeName) {
         List<VhostName> vhosts = new ArrayList<>();
-        vhosts.add(new VhostName(settings.string("LEVERET_DEFAULT_VHOST", "/")));
-        settings.list("LEVERET_FURTHER_VHOSTS", "").forEach(each -> vhosts.add(new VhostName(each)));
-        String definitions = settings.optional("LEVERET_LOAD_DEFINITIONS");
-        String user = settings.string("LEVERET_DEFAULT_USER", "guest");
+        vhosts.add(new VhostName(env.string("LEVERET_DEFAULT_VHOST", "/")));
+        env.list("LEVERET_FURTHER_VHOSTS", "").forEach(vhost -> vhosts.add(new VhostName(vhost)));
+        String definitions = env.optional("LEVERET_LOAD_DEFINITIONS");
+        String user = env.string("LEVERET_DEFAULT_USER", "guest");
         // A password may begin or end with a space.
-        String password = settings.environment().getOrDefault(PASSWORD, "");
+        String password = env.environment().getOrDefault(PASSWORD, "");
         if (password.isEmpty() && !user.equals("guest")) {
             throw new ConfigException("LEVERET_DEFAULT_USER (default_user): " + user
                     + " needs a password. Set default_pass in rabbitmq.conf, RABBITMQ_DEFAULT_PASS or " + PASSWORD);
         }
         return new BootstrapSettings(
-                settings.string("LEVERET_CLUSTER_NAME", nodeName),
+                env.string("LEVERET_CLUSTER_NAME", nodeName),
                 user,
                 password.isEmpty() ? "guest" : password,
-                settings.list("LEVERET_DEFAULT_USER_TAGS", "administrator"),
+                env.list("LEVERET_DEFAULT_USER_TAGS", "administrator"),
                 List.of(
-                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
-                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_WRITE"),
-                        readPattern(settings, "LEVERET_DEFAULT_PERMISSION_READ")),
+                        readPattern(env, "LEVERET_DEFAULT_PERMISSION_CONFIGURE"),
+                        readPattern(env, "LEVERET_DEFAULT_PERMISSION_WRITE"),
+                        readPattern(env, "LEVERET_DEFAULT_PERMISSION_READ")),
                 List.copyOf(vhosts),
-                readVhostInitializer(settings),
+                readVhostInitializer(env),
                 definitions == null ? null : Path.of(definitions).toAbsolutePath());
     }
 
-    private static VhostInitializer readVhostInitializer(EnvironmentSettings settings) {
-        String type = settings.string(QUEUE_TYPE, QueueType.CLASSIC.keyword());
+    private static VhostInitializer readVhostInitializer(EnvironmentSettings env) {
+        String type = env.string(QUEUE_TYPE, QueueType.CLASSIC.keyword());
         if (!QueueType.keywords().contains(type)) {
             throw new ConfigException(QUEUE_TYPE + ": " + Values.invalid("queue type", type, "classic or quorum"));
         }
         try {
             return new VhostInitializer(
                     QueueType.CLASSIC.hasKeyword(type) ? null : type,
-                    VhostDefaults.parse(settings.environment().getOrDefault(VhostDefaults.VARIABLE, "")));
+                    VhostDefaults.parse(env.environment().getOrDefault(VhostDefaults.VARIABLE, "")));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(VhostDefaults.VARIABLE + ": " + e.getMessage());
         }
     }
 
-    private static String readPattern(EnvironmentSettings settings, String name) {
-        String pattern = settings.string(name, ".*");
+    private static String readPattern(EnvironmentSettings env, String name) {
+        String pattern = env.string(name, ".*");
         PolicyValidation.checkPattern(pattern).ifPresent(error -> {
             throw new ConfigException(
                     name + ": '" + pattern + "' is not a regular expression: " + error.replaceAll("\\s+", " "));
@@ -96,13 +96,13 @@ public record BootstrapSettings(
     /**
      * Builds the command that forms the cluster on its first start.
      *
-     * @param startupDefinitions the definitions to load at startup, or null. If they contain users, the default user is
+     * @param startup the definitions to load at startup, or null. If they contain users, the default user is
      *     not created. If they contain vhosts, only the default vhosts among those are created
      */
-    public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startupDefinitions, Randomness randomness) {
-        Set<String> definedVhosts = startupDefinitions == null ? Set.of() : startupDefinitions.vhostNames();
-        List<VhostName> vhostsToCreate = vhosts.stream()
-                .filter(vhost -> definedVhosts.isEmpty() || definedVhosts.contains(vhost.value()))
+    public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startup, Randomness randomness) {
+        Set<String> defined = startup == null ? Set.of() : startup.vhostNames();
+        List<VhostName> toCreate = vhosts.stream()
+                .filter(vhost -> defined.isEmpty() || defined.contains(vhost.value()))
                 .toList();
         byte[] salt = new byte[SALT_BYTES];
         randomness.fill(salt);
@@ -114,12 +114,9 @@ public record BootstrapSettings(
                 permissions.get(1),
                 permissions.get(2));
         List<DefinitionChange> changes = new ArrayList<>(BootstrapDefinitions.formCommand(
-                        clusterName,
-                        clusterId,
-                        vhostsToCreate,
-                        startupDefinitions != null && startupDefinitions.hasUsers() ? null : defaultUser)
+                        clusterName, clusterId, toCreate, startup != null && startup.hasUsers() ? null : defaultUser)
                 .changes());
-        for (VhostName vhost : vhostsToCreate) {
+        for (VhostName vhost : toCreate) {
             changes.addAll(vhostInitializer.initialChanges(vhost, name -> createsUser(changes, name), randomness));
         }
         return new ClusterCommand.Form(changes);

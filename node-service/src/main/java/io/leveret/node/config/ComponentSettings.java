@@ -55,15 +55,15 @@ public record ComponentSettings(
      *
      * @throws IOException if the stored roster is corrupt
      */
-    public static ComponentSettings of(NodeConfig config, Path dataDirectory, String version, @Nullable TlsMaterial tls)
+    public static ComponentSettings of(NodeConfig config, Path dataDir, String version, @Nullable TlsMaterial tls)
             throws IOException {
         // Checked here because everything that opens the data directory calls this method first.
-        new FeatureFile(dataDirectory).checkSupported();
+        new FeatureFile(dataDir).checkSupported();
         Roster roster =
-                MemberFiles.forDataDirectory(dataDirectory).roster().orElse(new Roster(Roster.NO_ID, config.members()));
+                MemberFiles.forDataDirectory(dataDir).roster().orElse(new Roster(Roster.NO_ID, config.members()));
         if (!roster.contains(config.nodeName())) {
             throw new IOException(
-                    "the data in " + dataDirectory + " does not belong to " + config.nodeName() + ", but to one of "
+                    "the data in " + dataDir + " does not belong to " + config.nodeName() + ", but to one of "
                             + roster.names()
                             + ". Give the node its former name, or an empty data directory");
         }
@@ -75,7 +75,7 @@ public record ComponentSettings(
         return new DataUpgrade(
                 config.dataDirectory(),
                 config.members(),
-                (roster, dataDirectory) -> new ComponentSettings(config, roster, "", null).metadata(dataDirectory));
+                (roster, dataDir) -> new ComponentSettings(config, roster, "", null).metadata(dataDir));
     }
 
     /** @param handshakePool runs TLS handshakes */
@@ -105,7 +105,7 @@ public record ComponentSettings(
      */
     public List<ClientProtocol> stomp(WorkerPool handshakePool, Function<TlsFiles, TlsMaterial> tlsLoader) {
         StompSettings settings = config.stomp();
-        StompConfig commonConfig = new StompConfig(
+        StompConfig common = new StompConfig(
                 settings.isServerHidden() ? null : "Leveret/" + version,
                 settings.defaultLogin(),
                 settings.defaultVhost(),
@@ -118,7 +118,7 @@ public record ComponentSettings(
         if (plain != null) {
             TlsSettings nodeTls = config.tls();
             protocols.add(new StompProtocol(
-                    commonConfig,
+                    common,
                     plain.listeners(),
                     nodeTls == null || tls == null
                             ? null
@@ -132,7 +132,7 @@ public record ComponentSettings(
         if (web != null) {
             TlsSettings webTls = web.tls();
             protocols.add(new WebStompProtocol(
-                    commonConfig,
+                    common,
                     web.listeners(),
                     webTls == null
                             ? null
@@ -143,37 +143,37 @@ public record ComponentSettings(
         return protocols;
     }
 
-    /** @param dataDirectory the data directory, which differs from the configured one if the node has a standby */
-    public MetadataSettings metadata(Path dataDirectory) {
+    /** @param dataDir the data directory, which differs from the configured one if the node has a standby */
+    public MetadataSettings metadata(Path dataDir) {
         MetadataSettings defaults = MetadataSettings.of(
                 config.nodeName(),
                 roster.members().stream()
                         .map(address -> new MetadataSettings.Voter(address.name(), address.host(), address.raftPort()))
                         .toList(),
                 config.clusterInterface(),
-                MetadataDirectory.resolve(dataDirectory),
+                MetadataDirectory.resolve(dataDir),
                 clusterName("cluster"),
                 config.pauseAfter());
         return new MetadataSettings(
                 defaults.node(),
                 defaults.voters(),
                 defaults.listenAddress(),
-                defaults.folder(),
+                defaults.dir(),
                 defaults.clusterName(),
                 config.electionTimeout(),
                 defaults.pauseAfter(),
                 defaults.proposalTimeout(),
                 defaults.snapshotEntries(),
-                isClusterTlsEnabled() ? tls : null);
+                isClusterTls() ? tls : null);
     }
 
     /**
      * Switches the stored metadata to the current secret, if the operator has declared it changed. The caller must hold
      * the data directory's lock.
      */
-    public void adoptSecret(Path dataDirectory) throws IOException {
+    public void adoptSecret(Path dataDir) throws IOException {
         if (config.isSecretChanged()) {
-            SecretRotation.rotate(metadata(dataDirectory));
+            SecretRotation.rotate(metadata(dataDir));
         }
     }
 
@@ -194,7 +194,7 @@ public record ComponentSettings(
         return config.secret() + roster.clusterId();
     }
 
-    private boolean isClusterTlsEnabled() {
+    private boolean isClusterTls() {
         return config.tls() != null && config.tls().isClusterTls();
     }
 
@@ -206,7 +206,7 @@ public record ComponentSettings(
                 new InetSocketAddress(config.clusterInterface(), config.self().linkPort()),
                 clusterSecret().getBytes(StandardCharsets.UTF_8),
                 config.netTickTime().toMillis(),
-                tls == null || !isClusterTlsEnabled() ? null : new PeerTls(tls::context, handshakePool));
+                tls == null || !isClusterTls() ? null : new PeerTls(tls::context, handshakePool));
     }
 
     public DefaultReplicaSelector placement(Randomness randomness) {

@@ -18,16 +18,16 @@ public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<
     private static final String JOIN = "LEVERET_JOIN";
 
     /** @throws ConfigException if a setting is invalid */
-    static DiscoverySettings read(EnvironmentSettings settings) {
-        String dnsName = settings.optional(DNS);
-        String expected = settings.string(EXPECTED_NODES, dnsName == null ? "1" : "");
+    static DiscoverySettings read(EnvironmentSettings env) {
+        String dnsName = env.optional(DNS);
+        String expected = env.string(EXPECTED_NODES, dnsName == null ? "1" : "");
         if (!expected.matches("[1-9][0-9]?")) {
             throw new ConfigException(
                     EXPECTED_NODES + ": set the number of nodes that form the cluster (1 to 99). With " + DNS
                             + " alone, nodes that cannot see each other yet would form separate clusters");
         }
-        List<String> contacts = settings.list(JOIN, "").stream()
-                .map(each -> each.matches(".*:[0-9]+") ? each : each + ":" + MemberAddress.CONTROL_PORT)
+        List<String> contacts = env.list(JOIN, "").stream()
+                .map(host -> host.matches(".*:[0-9]+") ? host : host + ":" + MemberAddress.CONTROL_PORT)
                 .toList();
         if (!contacts.isEmpty() && dnsName != null) {
             throw new ConfigException(JOIN + " and " + DNS + " are mutually exclusive. Set only one");

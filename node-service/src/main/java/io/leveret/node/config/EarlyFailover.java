@@ -21,17 +21,17 @@ public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
      * Reads the timeouts. Each is disabled by default if the corresponding longer timeout is set explicitly, because
      * the operator then expects the cluster to wait that long.
      */
-    static EarlyFailover read(EnvironmentSettings settings, Duration electionTimeout) {
+    static EarlyFailover read(EnvironmentSettings env, Duration electionTimeout) {
         long defaultLagMillis =
                 TimeUnit.NANOSECONDS.toMillis(ReplicationSettings.defaults().mirrorLagNanos());
         return new EarlyFailover(
-                settings.millis(
+                env.millis(
                         "LEVERET_MIRROR_LAG_MILLIS",
-                        settings.optional("LEVERET_MIRROR_DEADLINE_SECONDS") == null ? defaultLagMillis : 0,
+                        env.optional("LEVERET_MIRROR_DEADLINE_SECONDS") == null ? defaultLagMillis : 0,
                         MIN_LAG_MILLIS),
-                settings.millis(
+                env.millis(
                         "LEVERET_LEADER_SILENCE_MILLIS",
-                        settings.optional("LEVERET_NET_TICKTIME") == null ? 2 * electionTimeout.toMillis() : 0,
+                        env.optional("LEVERET_NET_TICKTIME") == null ? 2 * electionTimeout.toMillis() : 0,
                         MIN_SILENCE_MILLIS));
     }
 }

@@ -42,7 +42,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     /** Resolves a variable that holds an address or host name to an address of this machine. */
     String localAddress(String name, String fallback) {
-        return resolveLocalAddress(name, string(name, fallback));
+        return resolve(name, string(name, fallback));
     }
 
     /** Like {@link #localAddress}, but returns the first if the name resolves to several local addresses. */
@@ -54,7 +54,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    private static String resolveLocalAddress(String name, String host) {
+    private static String resolve(String name, String host) {
         try {
             return LocalAddresses.ofThisMachine().find(host);
         } catch (UnknownHostException e) {
@@ -68,7 +68,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         return value.equals("none")
                 ? List.of()
                 : Stream.of(value.split("[,\\s]+"))
-                        .filter(each -> !each.isEmpty())
+                        .filter(item -> !item.isEmpty())
                         .toList();
     }
 
@@ -78,22 +78,21 @@ public record EnvironmentSettings(Map<String, String> environment) {
      */
     List<InetSocketAddress> listeners(String name, int fallback) {
         List<InetSocketAddress> listeners = new ArrayList<>();
-        for (String each : list(name, String.valueOf(fallback))) {
-            int colon = each.lastIndexOf(':');
-            int port = port(name, each.substring(colon + 1));
-            String address = colon < 0
-                    ? localAddress("LEVERET_BIND", "0.0.0.0")
-                    : resolveLocalAddress(name, each.substring(0, colon));
+        for (String entry : list(name, String.valueOf(fallback))) {
+            int colon = entry.lastIndexOf(':');
+            int port = port(name, entry.substring(colon + 1));
+            String address =
+                    colon < 0 ? localAddress("LEVERET_BIND", "0.0.0.0") : resolve(name, entry.substring(0, colon));
             listeners.add(new InetSocketAddress(address, port));
         }
         // In Java a wildcard listener binds its port for both IPv4 and IPv6, so a second bind would fail.
-        Map<Integer, InetSocketAddress> wildcardByPort = new HashMap<>();
+        Map<Integer, InetSocketAddress> wildcards = new HashMap<>();
         listeners.stream()
                 .filter(address ->
                         !address.isUnresolved() && address.getAddress().isAnyLocalAddress())
-                .forEach(address -> wildcardByPort.putIfAbsent(address.getPort(), address));
+                .forEach(address -> wildcards.putIfAbsent(address.getPort(), address));
         return listeners.stream()
-                .map(address -> wildcardByPort.getOrDefault(address.getPort(), address))
+                .map(address -> wildcards.getOrDefault(address.getPort(), address))
                 .distinct()
                 .toList();
     }
@@ -112,7 +111,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
 
     Duration seconds(String name, int fallback, int min, int max) {
         String text = string(name, String.valueOf(fallback));
-        return Duration.ofSeconds(parseSetting(name, () -> Values.number("number of seconds", text, min, max)));
+        return Duration.ofSeconds(parse(name, () -> Values.number("number of seconds", text, min, max)));
     }
 
     /** Parses a timeout; zero disables it. Rejects small values, which were probably meant as seconds. */
@@ -122,7 +121,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
             return Duration.ofMillis(text == null ? fallback : 0);
         }
         return Duration.ofMillis(
-                parseSetting(name, () -> Values.number("number of milliseconds", text, min, 1000 * MAX_SECONDS)));
+                parse(name, () -> Values.number("number of milliseconds", text, min, 1000 * MAX_SECONDS)));
     }
 
     String secret() {
@@ -155,16 +154,16 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** @param settingName the name of the setting, for error messages */
-    static int port(String settingName, String text) {
-        return parseSetting(settingName, () -> Values.port(text));
+    /** @param name the name of the setting, for error messages */
+    static int port(String name, String text) {
+        return parse(name, () -> Values.port(text));
     }
 
-    private static int parseSetting(String settingName, IntSupplier parser) {
+    private static int parse(String name, IntSupplier parser) {
         try {
             return parser.getAsInt();
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(settingName + ": " + e.getMessage());
+            throw new ConfigException(name + ": " + e.getMessage());
         }
     }
 }

@@ -26,44 +26,43 @@ final class HttpBackendVariables {
 
     private HttpBackendVariables() {}
 
-    static BackendSettings read(EnvironmentSettings settings) {
-        String method = settings.string(METHOD, "get");
+    static BackendSettings read(EnvironmentSettings env) {
+        String method = env.string(METHOD, "get");
         if (!method.equals("get") && !method.equals("post")) {
             throw new ConfigException(METHOD + ": " + Values.invalid("method", method, "get or post"));
         }
-        HttpSettings httpSettings = new HttpSettings(
+        HttpSettings http = new HttpSettings(
                 method.equals("post"),
-                address(settings, "LEVERET_AUTH_HTTP_USER_URL", "user"),
-                address(settings, "LEVERET_AUTH_HTTP_VHOST_URL", "vhost"),
-                address(settings, "LEVERET_AUTH_HTTP_RESOURCE_URL", "resource"),
-                address(settings, "LEVERET_AUTH_HTTP_TOPIC_URL", "topic"),
-                timeout(settings, "LEVERET_AUTH_HTTP_CONNECT_TIMEOUT_MILLIS", 3_000),
-                timeout(settings, "LEVERET_AUTH_HTTP_REQUEST_TIMEOUT_MILLIS", 5_000),
-                tls(settings),
-                TlsSettings.versions(settings, "LEVERET_AUTH_HTTP_TLS_VERSIONS"));
-        return clock -> new HttpBackend(httpSettings, clock);
+                address(env, "LEVERET_AUTH_HTTP_USER_URL", "user"),
+                address(env, "LEVERET_AUTH_HTTP_VHOST_URL", "vhost"),
+                address(env, "LEVERET_AUTH_HTTP_RESOURCE_URL", "resource"),
+                address(env, "LEVERET_AUTH_HTTP_TOPIC_URL", "topic"),
+                timeout(env, "LEVERET_AUTH_HTTP_CONNECT_TIMEOUT_MILLIS", 3_000),
+                timeout(env, "LEVERET_AUTH_HTTP_REQUEST_TIMEOUT_MILLIS", 5_000),
+                tls(env),
+                TlsSettings.versions(env, "LEVERET_AUTH_HTTP_TLS_VERSIONS"));
+        return clock -> new HttpBackend(http, clock);
     }
 
-    private static WebAddress address(EnvironmentSettings settings, String variable, String endpoint) {
+    private static WebAddress address(EnvironmentSettings env, String variable, String endpoint) {
         try {
-            return WebAddress.parse(settings.string(variable, "http://localhost:8000/auth/" + endpoint));
+            return WebAddress.parse(env.string(variable, "http://localhost:8000/auth/" + endpoint));
         } catch (IllegalArgumentException e) {
             throw new ConfigException(variable + ": " + e.getMessage());
         }
     }
 
-    private static Duration timeout(EnvironmentSettings settings, String variable, int fallback) {
-        Duration timeout = settings.millis(variable, fallback, 1);
+    private static Duration timeout(EnvironmentSettings env, String variable, int fallback) {
+        Duration timeout = env.millis(variable, fallback, 1);
         if (timeout.isZero()) {
             throw new ConfigException(variable + ": " + Values.invalid("timeout", "0", "at least 1 millisecond"));
         }
         return timeout;
     }
 
-    private static ClientTls tls(EnvironmentSettings settings) {
+    private static ClientTls tls(EnvironmentSettings env) {
         Map<String, String> options = new HashMap<>();
-        TLS_VARIABLES.forEach(
-                (option, variable) -> options.compute(option, (key, previous) -> settings.optional(variable)));
-        return WebTls.loadAndValidate("auth_http.ssl_options", options);
+        TLS_VARIABLES.forEach((option, variable) -> options.compute(option, (key, previous) -> env.optional(variable)));
+        return WebTls.load("auth_http.ssl_options", options);
     }
 }

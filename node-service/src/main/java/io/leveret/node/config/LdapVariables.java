@@ -40,45 +40,45 @@ final class LdapVariables {
             "server_name_indication", "LEVERET_LDAP_TLS_SERVER_NAME",
             "depth", "LEVERET_LDAP_TLS_DEPTH");
 
-    private final EnvironmentSettings settings;
+    private final EnvironmentSettings env;
 
-    private LdapVariables(EnvironmentSettings settings) {
-        this.settings = settings;
+    private LdapVariables(EnvironmentSettings env) {
+        this.env = env;
     }
 
-    static LdapSettings read(EnvironmentSettings settings) {
-        LdapVariables variables = new LdapVariables(settings);
+    static LdapSettings read(EnvironmentSettings env) {
+        LdapVariables variables = new LdapVariables(env);
         return new LdapSettings(variables.serverSettings(), variables.loginSettings(), variables.queries());
     }
 
     private ServerSettings serverSettings() {
-        List<String> hosts = settings.list(SERVERS, "none");
+        List<String> hosts = env.list(SERVERS, "none");
         if (hosts.isEmpty() || hosts.size() > MAX_SERVERS) {
             throw new ConfigException(
                     SERVERS + " (auth_ldap.servers): the backend ldap needs 1 to " + MAX_SERVERS + " servers");
         }
-        for (String each : hosts) {
-            if (each.contains("/") || each.matches("[^:]*:[^:]*")) {
+        for (String host : hosts) {
+            if (host.contains("/") || host.matches("[^:]*:[^:]*")) {
                 throw new ConfigException(SERVERS + " (auth_ldap.servers): "
-                        + Values.invalid("server", each, "a host name or address; the port is auth_ldap.port"));
+                        + Values.invalid("server", host, "a host name or address; the port is auth_ldap.port"));
             }
         }
-        Duration timeout = settings.millis(TIMEOUT, 0, 50);
+        Duration timeout = env.millis(TIMEOUT, 0, 50);
         return new ServerSettings(
                 hosts,
                 number("LEVERET_LDAP_PORT", 389, 1, Values.PORT_MAX),
                 tls(),
                 timeout.isZero() ? ServerSettings.defaultTimeout(hosts.size()) : timeout,
                 Duration.ofMillis(
-                        settings.string(IDLE_TIMEOUT, "").equals("infinity")
+                        env.string(IDLE_TIMEOUT, "").equals("infinity")
                                 ? Long.MAX_VALUE
                                 : number(IDLE_TIMEOUT, 300_000, 0, Integer.MAX_VALUE)),
                 number("LEVERET_LDAP_POOL_SIZE", 64, 1, MAX_POOL_SIZE));
     }
 
     private ServerSettings.@Nullable Tls tls() {
-        boolean isStartTls = settings.flag(START_TLS);
-        if (isStartTls == settings.flag(LDAPS)) {
+        boolean isStartTls = env.flag(START_TLS);
+        if (isStartTls == env.flag(LDAPS)) {
             if (isStartTls) {
                 throw new ConfigException(
                         LDAPS + " (auth_ldap.use_ssl) and " + START_TLS + " (auth_ldap.use_starttls): set only one");
@@ -87,12 +87,12 @@ final class LdapVariables {
         }
         Map<String, String> options = new HashMap<>();
         TLS_VARIABLES.forEach((option, variable) -> {
-            String value = option.equals("server_name_indication") ? nullIfNone(variable) : settings.optional(variable);
+            String value = option.equals("server_name_indication") ? nullIfNone(variable) : env.optional(variable);
             if (value != null) {
                 options.put(option, value);
             }
         });
-        ClientTls client = parseSetting("auth_ldap.ssl_options ", () -> ClientTls.of(options, true));
+        ClientTls client = parse("auth_ldap.ssl_options ", () -> ClientTls.of(options, true));
         try {
             client.createContext();
         } catch (SSLException e) {
@@ -101,7 +101,7 @@ final class LdapVariables {
         return new ServerSettings.Tls(
                 client,
                 isStartTls,
-                TlsSettings.versions(settings, "LEVERET_LDAP_TLS_VERSIONS"),
+                TlsSettings.versions(env, "LEVERET_LDAP_TLS_VERSIONS"),
                 oneOf("LEVERET_LDAP_TLS_HOSTNAME_VERIFICATION", "none", "wildcard")
                         .equals("wildcard"));
     }
@@ -112,7 +112,7 @@ final class LdapVariables {
                 dnPattern,
                 pattern("LEVERET_LDAP_USER_BIND_PATTERN", dnPattern),
                 lookup(),
-                readBindIdentity(
+                bindIdentity(
                         "auth_ldap.other_bind",
                         "LEVERET_LDAP_OTHER_BIND",
                         "LEVERET_LDAP_OTHER_BIND_DN",
@@ -121,7 +121,7 @@ final class LdapVariables {
 
     private Template pattern(String variable, Template fallback) {
         String source = nullIfNone(variable);
-        return source == null ? fallback : parseSetting(variable + ": ", () -> Template.ofLogin(source));
+        return source == null ? fallback : parse(variable + ": ", () -> Template.ofLogin(source));
     }
 
     private LoginSettings.@Nullable Lookup lookup() {
@@ -135,7 +135,7 @@ final class LdapVariables {
         return new LoginSettings.Lookup(
                 base,
                 attribute,
-                readBindIdentity(
+                bindIdentity(
                         "auth_ldap.dn_lookup_bind",
                         "LEVERET_LDAP_DN_LOOKUP_BIND",
                         "LEVERET_LDAP_DN_LOOKUP_BIND_DN",
@@ -146,53 +146,51 @@ final class LdapVariables {
      * Reads a bind identity; null for {@code as_user}. As in RabbitMQ, an explicit mode takes precedence over a DN and
      * password.
      */
-    private @Nullable Identity readBindIdentity(
-            String key, String modeVariable, String dnVariable, String passwordVariable) {
-        if (settings.optional(modeVariable) != null) {
-            return oneOf(modeVariable, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
+    private @Nullable Identity bindIdentity(String key, String modeVar, String dnVar, String passwordVar) {
+        if (env.optional(modeVar) != null) {
+            return oneOf(modeVar, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;
         }
-        String dn = settings.optional(dnVariable);
+        String dn = env.optional(dnVar);
         // Spaces around a password are part of it.
-        String password = settings.environment().getOrDefault(passwordVariable, "");
+        String password = env.environment().getOrDefault(passwordVar, "");
         if ((dn == null) != password.isBlank()) {
-            throw new ConfigException(
-                    key + " needs both user_dn and password (" + dnVariable + ", " + passwordVariable + ")");
+            throw new ConfigException(key + " needs both user_dn and password (" + dnVar + ", " + passwordVar + ")");
         }
         return dn == null ? null : Identity.service(key, dn, password);
     }
 
     private Queries queries() {
         String groupBase = nullIfNone("LEVERET_LDAP_GROUP_LOOKUP_BASE");
-        return parseSetting(
+        return parse(
                 "",
                 () -> new Queries(
-                        settings.string("LEVERET_LDAP_VHOST_ACCESS_QUERY", ALLOW_ALL_QUERY),
-                        settings.string("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", ALLOW_ALL_QUERY),
-                        settings.string("LEVERET_LDAP_TOPIC_ACCESS_QUERY", ALLOW_ALL_QUERY),
-                        settings.string("LEVERET_LDAP_TAG_QUERIES", "[]"),
+                        env.string("LEVERET_LDAP_VHOST_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        env.string("LEVERET_LDAP_RESOURCE_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        env.string("LEVERET_LDAP_TOPIC_ACCESS_QUERY", ALLOW_ALL_QUERY),
+                        env.string("LEVERET_LDAP_TAG_QUERIES", "[]"),
                         groupBase == null ? nullIfNone(LOOKUP_BASE) : groupBase));
     }
 
     private @Nullable String nullIfNone(String variable) {
-        String value = settings.string(variable, "none");
+        String value = env.string(variable, "none");
         return value.equals("none") ? null : value;
     }
 
-    private String oneOf(String variable, String defaultValue, String alternative) {
-        String value = settings.string(variable, defaultValue);
-        if (!value.equals(defaultValue) && !value.equals(alternative)) {
+    private String oneOf(String variable, String fallback, String alternative) {
+        String value = env.string(variable, fallback);
+        if (!value.equals(fallback) && !value.equals(alternative)) {
             // Do not echo the value: it may have been set to a DN and password by mistake.
-            throw new ConfigException(variable + ": expected " + defaultValue + " or " + alternative);
+            throw new ConfigException(variable + ": expected " + fallback + " or " + alternative);
         }
         return value;
     }
 
     private int number(String variable, int fallback, int min, int max) {
-        String text = settings.string(variable, String.valueOf(fallback));
-        return parseSetting(variable + ": ", () -> Values.number("number", text, min, max));
+        String text = env.string(variable, String.valueOf(fallback));
+        return parse(variable + ": ", () -> Values.number("number", text, min, max));
     }
 
-    private static <T> T parseSetting(String errorPrefix, Supplier<T> parser) {
+    private static <T> T parse(String errorPrefix, Supplier<T> parser) {
         try {
             return parser.get();
         } catch (IllegalArgumentException e) {

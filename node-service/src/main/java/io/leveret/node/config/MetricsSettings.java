@@ -21,47 +21,47 @@ public final class MetricsSettings {
     private MetricsSettings() {}
 
     /** @throws ConfigException if a setting is missing or invalid */
-    public static List<MetricsEndpoint> read(EnvironmentSettings settings) {
-        String tlsPort = settings.string(TLS_PORT, NONE);
+    public static List<MetricsEndpoint> read(EnvironmentSettings env) {
+        String tlsPort = env.string(TLS_PORT, NONE);
         // Enabling TLS disables the plaintext port by default, since it would expose the same metrics.
-        String port = settings.string(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
+        String port = env.string(PORT, tlsPort.equals(NONE) ? "15692" : NONE);
         List<MetricsEndpoint> endpoints = new ArrayList<>();
         if (!port.equals(NONE)) {
-            endpoints.add(endpoint(settings, EnvironmentSettings.port(PORT, port), null));
+            endpoints.add(endpoint(env, EnvironmentSettings.port(PORT, port), null));
         }
         if (!tlsPort.equals(NONE)) {
-            endpoints.add(endpoint(settings, EnvironmentSettings.port(TLS_PORT, tlsPort), tls(settings)));
+            endpoints.add(endpoint(env, EnvironmentSettings.port(TLS_PORT, tlsPort), tls(env)));
         }
         return List.copyOf(endpoints);
     }
 
-    private static MetricsEndpoint endpoint(EnvironmentSettings settings, int port, @Nullable TlsFiles tls) {
-        String path = settings.string(PATH, "/metrics");
+    private static MetricsEndpoint endpoint(EnvironmentSettings env, int port, @Nullable TlsFiles tls) {
+        String path = env.string(PATH, "/metrics");
         if (!path.matches("/[\\w./~-]*")) {
             throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /metrics"));
         }
-        String bindVariable = tls != null && settings.optional(TLS_BIND) != null ? TLS_BIND : "LEVERET_METRICS_BIND";
-        String address = settings.localAddress(bindVariable, settings.string("LEVERET_BIND", "0.0.0.0"));
+        String bindVariable = tls != null && env.optional(TLS_BIND) != null ? TLS_BIND : "LEVERET_METRICS_BIND";
+        String address = env.localAddress(bindVariable, env.string("LEVERET_BIND", "0.0.0.0"));
         return new MetricsEndpoint(
                 new InetSocketAddress(address, port),
                 path.replaceFirst("/+$", ""),
-                settings.flag("LEVERET_METRICS_PER_OBJECT"),
+                env.flag("LEVERET_METRICS_PER_OBJECT"),
                 tls,
-                TlsSettings.versions(settings, "LEVERET_METRICS_TLS_VERSIONS"));
+                TlsSettings.versions(env, "LEVERET_METRICS_TLS_VERSIONS"));
     }
 
-    private static TlsFiles tls(EnvironmentSettings settings) {
+    private static TlsFiles tls(EnvironmentSettings env) {
         return new TlsFiles(
-                requiredFile(settings, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
-                requiredFile(settings, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
-                settings.optional("LEVERET_METRICS_TLS_PASSWORD"),
-                settings.flag(FAIL_IF_NO_PEER_CERT)
-                        ? requiredFile(settings, "LEVERET_METRICS_TLS_CA", FAIL_IF_NO_PEER_CERT)
+                requiredFile(env, "LEVERET_METRICS_TLS_CERTIFICATE", TLS_PORT),
+                requiredFile(env, "LEVERET_METRICS_TLS_KEY", TLS_PORT),
+                env.optional("LEVERET_METRICS_TLS_PASSWORD"),
+                env.flag(FAIL_IF_NO_PEER_CERT)
+                        ? requiredFile(env, "LEVERET_METRICS_TLS_CA", FAIL_IF_NO_PEER_CERT)
                         : null);
     }
 
-    static Path requiredFile(EnvironmentSettings settings, String name, String requiredBy) {
-        String value = settings.optional(name);
+    static Path requiredFile(EnvironmentSettings env, String name, String requiredBy) {
+        String value = env.optional(name);
         if (value == null) {
             throw new ConfigException(requiredBy + " needs a PEM file in " + name);
         }

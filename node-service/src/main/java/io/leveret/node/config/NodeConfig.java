@@ -85,45 +85,45 @@ public record NodeConfig(
      * @throws ConfigException if a setting is missing or invalid
      */
     public static NodeConfig fromEnvironment(Map<String, String> environment) {
-        EnvironmentSettings settings = new EnvironmentSettings(environment);
-        NodeName name = new NodeName(settings.string("LEVERET_NODE_NAME", "rabbit1@localhost"));
-        List<MemberAddress> members = members(settings.string("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
-        DiscoverySettings discovery = DiscoverySettings.read(settings);
-        boolean isSingleNode = members.size() == 1 && !discovery.impliesOtherNodes();
-        Duration netTickTime = settings.seconds("LEVERET_NET_TICKTIME", 10);
-        Duration electionTimeout = settings.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1);
-        if (!isSingleNode) {
-            TlsSettings.checkHosts(settings, members);
+        EnvironmentSettings env = new EnvironmentSettings(environment);
+        NodeName name = new NodeName(env.string("LEVERET_NODE_NAME", "rabbit1@localhost"));
+        List<MemberAddress> members = members(env.string("LEVERET_INITIAL_MEMBERS", name + "=127.0.0.1"), name);
+        DiscoverySettings discovery = DiscoverySettings.read(env);
+        boolean isSingle = members.size() == 1 && !discovery.impliesOtherNodes();
+        Duration netTickTime = env.seconds("LEVERET_NET_TICKTIME", 10);
+        Duration electionTimeout = env.seconds("LEVERET_ELECTION_TIMEOUT_SECONDS", 1);
+        if (!isSingle) {
+            TlsSettings.checkHosts(env, members);
         }
         return new NodeConfig(
                 name,
-                role(settings),
-                zone(settings),
-                settings.flag("LEVERET_SAFE_MODE"),
-                Path.of(settings.string("LEVERET_DATA", ".leveret/" + name.value())),
-                settings.secret(),
-                settings.flag("LEVERET_SECRET_CHANGED"),
+                role(env),
+                zone(env),
+                env.flag("LEVERET_SAFE_MODE"),
+                Path.of(env.string("LEVERET_DATA", ".leveret/" + name.value())),
+                env.secret(),
+                env.flag("LEVERET_SECRET_CHANGED"),
                 members,
                 discovery,
-                AmqpSettings.read(settings),
-                StompSettings.read(settings),
-                MetricsSettings.read(settings),
-                clusterInterface(settings, isSingleNode),
+                AmqpSettings.read(env),
+                StompSettings.read(env),
+                MetricsSettings.read(env),
+                clusterInterface(env, isSingle),
                 netTickTime,
-                settings.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
-                EarlyFailover.read(settings, electionTimeout),
-                settings.seconds("LEVERET_AUTO_DELETE_GRACE_SECONDS", 60),
-                settings.seconds("LEVERET_PUBLISH_DEADLINE_SECONDS", 20),
-                settings.seconds("LEVERET_DISK_DEADLINE_SECONDS", 10),
-                settings.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
+                env.seconds("LEVERET_MIRROR_DEADLINE_SECONDS", 5),
+                EarlyFailover.read(env, electionTimeout),
+                env.seconds("LEVERET_AUTO_DELETE_GRACE_SECONDS", 60),
+                env.seconds("LEVERET_PUBLISH_DEADLINE_SECONDS", 20),
+                env.seconds("LEVERET_DISK_DEADLINE_SECONDS", 10),
+                env.seconds("LEVERET_PAUSE_AFTER_SECONDS", (int) netTickTime.toSeconds()),
                 electionTimeout,
-                settings.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, MAX_CONSUMER_TIMEOUT_SECONDS),
+                env.seconds("LEVERET_CONSUMER_TIMEOUT_SECONDS", 1_800, 0, MAX_CONSUMER_TIMEOUT_SECONDS),
                 NodeLimits.of(environment, HeapBudget.heapBytes()),
-                AuthSettings.read(settings),
-                settings.shovels(),
-                BootstrapSettings.read(settings, name.value()),
-                TlsSettings.read(settings),
-                standby(settings, members.get(0), isSingleNode),
+                AuthSettings.read(env),
+                env.shovels(),
+                BootstrapSettings.read(env, name.value()),
+                TlsSettings.read(env),
+                standby(env, members.get(0), isSingle),
                 SettingsRedactor.redactVariables(environment));
     }
 
@@ -135,20 +135,20 @@ public record NodeConfig(
         return role == NodeRole.WITNESS;
     }
 
-    private static NodeRole role(EnvironmentSettings settings) {
-        String role = settings.string("LEVERET_ROLE", "broker");
+    private static NodeRole role(EnvironmentSettings env) {
+        String role = env.string("LEVERET_ROLE", "broker");
         if (!role.equals("broker") && !role.equals("witness")) {
             throw new ConfigException("LEVERET_ROLE: " + Values.invalid("role", role, "broker or witness"));
         }
-        if (role.equals("witness") && settings.flag("LEVERET_STANDBY")) {
+        if (role.equals("witness") && env.flag("LEVERET_STANDBY")) {
             throw new ConfigException("LEVERET_STANDBY: a witness has no queues that a standby could take over");
         }
         return role.equals("witness") ? NodeRole.WITNESS : NodeRole.BROKER;
     }
 
     /** Reads the zone. Accepts any valid Kubernetes label value. */
-    private static @Nullable String zone(EnvironmentSettings settings) {
-        String zone = settings.string("LEVERET_ZONE", "");
+    private static @Nullable String zone(EnvironmentSettings env) {
+        String zone = env.string("LEVERET_ZONE", "");
         if (!zone.matches("[A-Za-z0-9._-]{0,63}")) {
             throw new ConfigException("LEVERET_ZONE: "
                     + Values.invalid("zone", zone, "up to 63 letters, digits, dots, hyphens and underscores"));
@@ -156,14 +156,13 @@ public record NodeConfig(
         return zone.isEmpty() ? null : zone;
     }
 
-    private static @Nullable StandbySettings standby(
-            EnvironmentSettings settings, MemberAddress self, boolean isSingleNode) {
-        Duration lease = settings.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, MAX_STANDBY_SECONDS);
-        Duration margin = settings.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, MAX_STANDBY_SECONDS);
-        if (!settings.flag("LEVERET_STANDBY")) {
+    private static @Nullable StandbySettings standby(EnvironmentSettings env, MemberAddress self, boolean isSingle) {
+        Duration lease = env.seconds("LEVERET_STANDBY_LEASE_SECONDS", 5, 2, MAX_STANDBY_SECONDS);
+        Duration margin = env.seconds("LEVERET_STANDBY_MARGIN_SECONDS", 2, 1, MAX_STANDBY_SECONDS);
+        if (!env.flag("LEVERET_STANDBY")) {
             return null;
         }
-        if (!isSingleNode) {
+        if (!isSingle) {
             throw new ConfigException(
                     "LEVERET_STANDBY: only a single node can have a standby. In a cluster, mirror the queues instead");
         }
@@ -171,13 +170,12 @@ public record NodeConfig(
     }
 
     /**
-     * @param isSingleNode whether this is a single node, whose host name may then resolve to several local addresses,
+     * @param isSingle whether this is a single node, whose host name may then resolve to several local addresses,
      *     as in a container on two networks
      */
-    private static String clusterInterface(EnvironmentSettings settings, boolean isSingleNode) {
+    private static String clusterInterface(EnvironmentSettings env, boolean isSingle) {
         String name = "LEVERET_CLUSTER_INTERFACE";
-        String address =
-                isSingleNode ? settings.firstLocalAddress(name, "127.0.0.1") : settings.localAddress(name, "127.0.0.1");
+        String address = isSingle ? env.firstLocalAddress(name, "127.0.0.1") : env.localAddress(name, "127.0.0.1");
         if (address.equals("0.0.0.0") || address.equals("0:0:0:0:0:0:0:0")) {
             throw new ConfigException("LEVERET_CLUSTER_INTERFACE: " + address
                     + " is a wildcard address; set a private address that only the nodes and the admin can reach");

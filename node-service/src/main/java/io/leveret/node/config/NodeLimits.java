@@ -32,7 +32,7 @@ public record NodeLimits(
         int eventLoops,
         int warmUpMessages,
         Duration stopSyncTimeout) {
-    private static final String MEMORY_HIGH_WATERMARK = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
+    private static final String MEMORY_WATERMARK = "LEVERET_VM_MEMORY_HIGH_WATERMARK";
     private static final String DISK_FREE_LIMIT = "LEVERET_DISK_FREE_LIMIT";
     private static final int DEFAULT_CHANNELS = 2047;
     private static final int MAX_CHANNELS = 65_535;
@@ -47,40 +47,36 @@ public record NodeLimits(
      * @throws ConfigException if a setting is invalid
      */
     static NodeLimits of(Map<String, String> environment, long heapBytes) {
-        EnvironmentSettings settings = new EnvironmentSettings(environment);
+        EnvironmentSettings env = new EnvironmentSettings(environment);
         ServerLimits defaults = ServerLimits.defaults(heapBytes);
-        long maxChannels = number(settings, "LEVERET_CHANNEL_MAX", DEFAULT_CHANNELS, 0, MAX_CHANNELS);
-        long maxMessageBytes = number(
-                settings,
-                "LEVERET_MAX_MESSAGE_SIZE",
-                defaults.maxMessageBytes(),
-                1,
-                ServerLimits.MESSAGE_BYTES_HARD_LIMIT);
+        long maxChannels = number(env, "LEVERET_CHANNEL_MAX", DEFAULT_CHANNELS, 0, MAX_CHANNELS);
+        long maxMessageBytes =
+                number(env, "LEVERET_MAX_MESSAGE_SIZE", defaults.maxMessageBytes(), 1, ServerLimits.BODY_BYTES_LIMIT);
         NodeLimits limits = new NodeLimits(
                 new ServerLimits(
-                        number(settings, "LEVERET_CONNECTION_MAX", -1, 0, Integer.MAX_VALUE),
-                        number(settings, "LEVERET_CHANNEL_MAX_PER_NODE", -1, 0, Integer.MAX_VALUE),
+                        number(env, "LEVERET_CONNECTION_MAX", -1, 0, Integer.MAX_VALUE),
+                        number(env, "LEVERET_CHANNEL_MAX_PER_NODE", -1, 0, Integer.MAX_VALUE),
                         (int) maxMessageBytes,
                         defaults.maxClientBytes(),
                         new ConsumerLimits(
-                                number(settings, "LEVERET_CONSUMER_MAX_PER_CHANNEL", -1, 0, Integer.MAX_VALUE),
-                                (int) number(settings, "LEVERET_DEFAULT_CONSUMER_PREFETCH", 0, 0, MAX_PREFETCH),
-                                (int) number(settings, "LEVERET_DEFAULT_CHANNEL_PREFETCH", 0, 0, MAX_PREFETCH))),
+                                number(env, "LEVERET_CONSUMER_MAX_PER_CHANNEL", -1, 0, Integer.MAX_VALUE),
+                                (int) number(env, "LEVERET_DEFAULT_CONSUMER_PREFETCH", 0, 0, MAX_PREFETCH),
+                                (int) number(env, "LEVERET_DEFAULT_CHANNEL_PREFETCH", 0, 0, MAX_PREFETCH))),
                 maxChannels == 0 ? MAX_CHANNELS : (int) maxChannels,
-                settings.optional(MEMORY_HIGH_WATERMARK),
-                settings.optional(DISK_FREE_LIMIT),
-                number(settings, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE),
-                (int) number(settings, "LEVERET_EVENT_LOOPS", EventLoops.defaultCount(), 1, MAX_EVENT_LOOPS),
-                (int) number(settings, "LEVERET_WARM_UP_MESSAGES", 0, 0, MAX_WARM_UP_MESSAGES),
-                Duration.ofSeconds(number(
-                        settings, "LEVERET_STOP_SYNC_SECONDS", DEFAULT_STOP_SYNC_SECONDS, 0, Integer.MAX_VALUE)));
-        parseWatermark(MEMORY_HIGH_WATERMARK, limits.memoryHighWatermark, 1, 1);
+                env.optional(MEMORY_WATERMARK),
+                env.optional(DISK_FREE_LIMIT),
+                number(env, "LEVERET_TOTAL_MEMORY", 0, 1, Long.MAX_VALUE),
+                (int) number(env, "LEVERET_EVENT_LOOPS", EventLoops.defaultCount(), 1, MAX_EVENT_LOOPS),
+                (int) number(env, "LEVERET_WARM_UP_MESSAGES", 0, 0, MAX_WARM_UP_MESSAGES),
+                Duration.ofSeconds(
+                        number(env, "LEVERET_STOP_SYNC_SECONDS", DEFAULT_STOP_SYNC_SECONDS, 0, Integer.MAX_VALUE)));
+        parseWatermark(MEMORY_WATERMARK, limits.memoryHighWatermark, 1, 1);
         parseWatermark(DISK_FREE_LIMIT, limits.diskFreeLimit, 1, Long.MAX_VALUE);
         return limits;
     }
 
-    static long number(EnvironmentSettings settings, String name, long fallback, long min, long max) {
-        String value = settings.optional(name);
+    static long number(EnvironmentSettings env, String name, long fallback, long min, long max) {
+        String value = env.optional(name);
         if (value == null || (fallback < 0 && value.equals("infinity"))) {
             return fallback;
         }
@@ -95,7 +91,7 @@ public record NodeLimits(
     public void applyTo(MemoryMonitor memory, DiskSpaceMonitor disk) {
         long machineBytes = totalMemoryBytes > 0 ? totalMemoryBytes : memory.physicalBytes();
         if (memoryHighWatermark != null) {
-            memory.setLimitBytes(parseWatermark(MEMORY_HIGH_WATERMARK, memoryHighWatermark, machineBytes, 1));
+            memory.setLimitBytes(parseWatermark(MEMORY_WATERMARK, memoryHighWatermark, machineBytes, 1));
         }
         if (diskFreeLimit != null) {
             disk.setLimitBytes(parseWatermark(DISK_FREE_LIMIT, diskFreeLimit, machineBytes, Long.MAX_VALUE));

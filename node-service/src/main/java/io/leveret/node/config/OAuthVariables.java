@@ -40,46 +40,43 @@ final class OAuthVariables {
             "cacertfile", "LEVERET_OAUTH2_CA",
             "depth", "LEVERET_OAUTH2_TLS_DEPTH");
 
-    private final EnvironmentSettings settings;
+    private final EnvironmentSettings env;
     private final Map<String, Provider> providers = new HashMap<>();
     private final Provider defaultProvider;
     private final KeyConfig defaultKeys;
 
-    private OAuthVariables(EnvironmentSettings settings) {
-        this.settings = settings;
+    private OAuthVariables(EnvironmentSettings env) {
+        this.env = env;
         Map<String, String> tls = new HashMap<>();
-        TLS_VARIABLES.forEach(
-                (option, variable) -> tls.compute(option, (key, previous) -> settings.optional(variable)));
-        parseHttpsUrl(ISSUER, settings.optional(ISSUER));
+        TLS_VARIABLES.forEach((option, variable) -> tls.compute(option, (key, previous) -> env.optional(variable)));
+        parseHttpsUrl(ISSUER, env.optional(ISSUER));
         defaultProvider = new Provider(
-                settings.optional(ISSUER),
-                parseHttpsUrl(JWKS, settings.optional(JWKS)),
-                WebTls.loadAndValidate("auth_oauth2.https", tls));
+                env.optional(ISSUER), parseHttpsUrl(JWKS, env.optional(JWKS)), WebTls.load("auth_oauth2.https", tls));
         defaultKeys = keys(
-                TermMap.read(settings, "LEVERET_OAUTH2_SIGNING_KEYS"),
-                settings.optional("LEVERET_OAUTH2_DEFAULT_KEY"),
-                validateAlgorithms(ALGORITHMS, settings.list(ALGORITHMS, String.join(",", SigningKey.ALGORITHMS))));
-        TermMap namedProviders = TermMap.read(settings, PROVIDERS);
+                TermMap.read(env, "LEVERET_OAUTH2_SIGNING_KEYS"),
+                env.optional("LEVERET_OAUTH2_DEFAULT_KEY"),
+                validateAlgorithms(ALGORITHMS, env.list(ALGORITHMS, String.join(",", SigningKey.ALGORITHMS))));
+        TermMap namedProviders = TermMap.read(env, PROVIDERS);
         if (namedProviders != null) {
             namedProviders.nestedMaps().forEach((name, map) -> providers.put(name, provider(map)));
         }
     }
 
-    static BackendSettings read(EnvironmentSettings settings) {
-        OAuthSettings oauthSettings = new OAuthVariables(settings).readAll();
-        return clock -> new OAuthBackend(oauthSettings, clock);
+    static BackendSettings read(EnvironmentSettings env) {
+        OAuthSettings oauth = new OAuthVariables(env).readAll();
+        return clock -> new OAuthBackend(oauth, clock);
     }
 
     private OAuthSettings readAll() {
         Map<String, ResourceServer> servers = new HashMap<>();
-        TermMap additionalServers = TermMap.read(settings, "LEVERET_OAUTH2_RESOURCE_SERVERS");
+        TermMap additionalServers = TermMap.read(env, "LEVERET_OAUTH2_RESOURCE_SERVERS");
         if (additionalServers != null) {
             additionalServers.nestedMaps().forEach((name, map) -> {
                 String id = map.string("id", name);
                 servers.put(id, readServer(id, map));
             });
         }
-        String id = settings.optional(RESOURCE_SERVER_ID);
+        String id = env.optional(RESOURCE_SERVER_ID);
         ResourceServer defaultServer = id == null ? null : readServer(id, new TermMap(RESOURCE_SERVER_ID, Map.of()));
         if (defaultServer != null) {
             servers.put(defaultServer.id(), defaultServer);
@@ -91,17 +88,17 @@ final class OAuthVariables {
         return new OAuthSettings(
                 Map.copyOf(servers),
                 flagOrTrue("LEVERET_OAUTH2_VERIFY_AUD") ? null : defaultServer,
-                Set.copyOf(settings.list("LEVERET_OAUTH2_OTHER_ISSUERS", "none")),
+                Set.copyOf(env.list("LEVERET_OAUTH2_OTHER_ISSUERS", "none")),
                 flagOrTrue("LEVERET_OAUTH2_REQUIRE_EXPIRY"));
     }
 
     private boolean flagOrTrue(String variable) {
-        return settings.optional(variable) == null || settings.flag(variable);
+        return env.optional(variable) == null || env.flag(variable);
     }
 
     private ResourceServer readServer(String id, TermMap config) {
         // As in RabbitMQ, verify_aud and additional_scopes_key have no effect here.
-        config.checkAllowedKeys(
+        config.allowOnly(
                 "id",
                 "resource_server_type",
                 "scope_prefix",
@@ -112,18 +109,18 @@ final class OAuthVariables {
                 "verify_aud",
                 "key_config",
                 "oauth_provider_id");
-        String prefix = config.string("scope_prefix", settings.string("LEVERET_OAUTH2_SCOPE_PREFIX", id + "."));
+        String prefix = config.string("scope_prefix", env.string("LEVERET_OAUTH2_SCOPE_PREFIX", id + "."));
         TermMap aliases = config.map("scope_aliases");
         TermMap keys = config.map("key_config");
         ResourceServer server = new ResourceServer(
                 id,
-                config.string("resource_server_type", settings.string("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE", "")),
+                config.string("resource_server_type", env.string("LEVERET_OAUTH2_RESOURCE_SERVER_TYPE", "")),
                 prefix.equals(NO_PREFIX) ? "" : prefix,
-                config.string("extra_scopes_source", settings.string("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY", "")),
-                aliases(aliases == null ? TermMap.read(settings, "LEVERET_OAUTH2_SCOPE_ALIASES") : aliases),
-                config.strings("preferred_username_claims", settings.list("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
+                config.string("extra_scopes_source", env.string("LEVERET_OAUTH2_ADDITIONAL_SCOPES_KEY", "")),
+                aliases(aliases == null ? TermMap.read(env, "LEVERET_OAUTH2_SCOPE_ALIASES") : aliases),
+                config.strings("preferred_username_claims", env.list("LEVERET_OAUTH2_USERNAME_CLAIMS", "none")),
                 keys == null ? defaultKeys : keys(keys),
-                provider(config.string("oauth_provider_id", settings.string("LEVERET_OAUTH2_DEFAULT_PROVIDER", ""))));
+                provider(config.string("oauth_provider_id", env.string("LEVERET_OAUTH2_DEFAULT_PROVIDER", ""))));
         if (server.keys().byId().isEmpty() && !server.provider().publishesKeys()) {
             throw new ConfigException("the resource server '" + id + "' has no signing keys: set auth_oauth2.issuer ("
                     + ISSUER + "), auth_oauth2.jwks_url or auth_oauth2.signing_keys");
@@ -136,7 +133,7 @@ final class OAuthVariables {
             return null;
         }
         Map<String, List<String>> aliases = new HashMap<>();
-        configured.entries().keySet().forEach(each -> aliases.put(each, configured.strings(each, List.of())));
+        configured.entries().keySet().forEach(alias -> aliases.put(alias, configured.strings(alias, List.of())));
         return aliases;
     }
 
@@ -150,12 +147,12 @@ final class OAuthVariables {
     }
 
     private static Provider provider(TermMap config) {
-        config.checkAllowedKeys(
+        config.allowOnly(
                 "issuer", "jwks_uri", "https", "token_endpoint", "authorization_endpoint", "end_session_endpoint");
         Map<String, String> options = new HashMap<>();
         TermMap tls = config.map("https");
         if (tls != null) {
-            tls.checkAllowedKeys(
+            tls.allowOnly(
                     "verify",
                     "peer_verification",
                     "cacertfile",
@@ -167,54 +164,51 @@ final class OAuthVariables {
                 throw new ConfigException(tls.settingName()
                         + ", crl_check: revocation lists are not checked, so revoked certificates would be accepted");
             }
-            tls.entries().keySet().forEach(each -> options.put(each, tls.string(each, "")));
+            tls.entries().keySet().forEach(key -> options.put(key, tls.string(key, "")));
             options.putIfAbsent("verify", tls.string("peer_verification", "verify_peer"));
         }
         parseHttpsUrl(config.settingName() + ", issuer", config.string("issuer"));
         return new Provider(
                 config.string("issuer"),
                 parseHttpsUrl(config.settingName() + ", jwks_uri", config.string("jwks_uri")),
-                WebTls.loadAndValidate(config.settingName() + ", https", options));
+                WebTls.load(config.settingName() + ", https", options));
     }
 
-    private static @Nullable WebAddress parseHttpsUrl(String settingName, @Nullable String url) {
+    private static @Nullable WebAddress parseHttpsUrl(String setting, @Nullable String url) {
         try {
             return url == null ? null : WebAddress.parseHttps(url);
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(settingName + ": " + e.getMessage());
+            throw new ConfigException(setting + ": " + e.getMessage());
         }
     }
 
     private static KeyConfig keys(TermMap config) {
-        config.checkAllowedKeys("signing_keys", "default_key", "algorithms");
+        config.allowOnly("signing_keys", "default_key", "algorithms");
         return keys(
                 config.map("signing_keys"),
                 config.string("default_key"),
                 validateAlgorithms(config.settingName(), config.strings("algorithms", SigningKey.ALGORITHMS)));
     }
 
-    private static KeyConfig keys(@Nullable TermMap configured, @Nullable String defaultId, Set<String> algorithms) {
+    private static KeyConfig keys(@Nullable TermMap map, @Nullable String defaultId, Set<String> algorithms) {
         Map<String, SigningKey> keys = new HashMap<>();
-        if (configured != null) {
-            configured
-                    .entries()
-                    .forEach((id, term) ->
-                            keys.put(id, parseSigningKey(configured.settingName() + ", key '" + id + "'", term)));
+        if (map != null) {
+            map.entries().forEach((id, term) -> keys.put(id, parseKey(map.settingName() + ", key '" + id + "'", term)));
         }
         return new KeyConfig(Map.copyOf(keys), defaultId, algorithms);
     }
 
-    private static Set<String> validateAlgorithms(String settingName, List<String> names) {
-        for (String each : names.isEmpty() ? List.of("none") : names) {
-            if (!SigningKey.ALGORITHMS.contains(each)) {
-                throw new ConfigException(settingName + ": "
-                        + Values.invalid("algorithm", each, String.join(", ", SigningKey.ALGORITHMS)));
+    private static Set<String> validateAlgorithms(String setting, List<String> names) {
+        for (String name : names.isEmpty() ? List.of("none") : names) {
+            if (!SigningKey.ALGORITHMS.contains(name)) {
+                throw new ConfigException(
+                        setting + ": " + Values.invalid("algorithm", name, String.join(", ", SigningKey.ALGORITHMS)));
             }
         }
         return Set.copyOf(names);
     }
 
-    private static SigningKey parseSigningKey(String settingName, ErlangTerm term) {
+    private static SigningKey parseKey(String setting, ErlangTerm term) {
         List<ErlangTerm> pair = term instanceof ErlangTerm.Tuple tuple ? tuple.elements() : List.of();
         ErlangTerm value = pair.size() == 2 ? pair.get(1) : term;
         try {
@@ -223,17 +217,17 @@ final class OAuthVariables {
                 case "pem", "json" -> SigningKey.parse(value.word());
                 case "map" -> {
                     Map<String, String> jwk = new HashMap<>();
-                    TermMap.of(settingName, value).entries().forEach((field, each) -> jwk.put(field, each.word()));
+                    TermMap.of(setting, value).entries().forEach((field, item) -> jwk.put(field, item.word()));
                     yield SigningKey.ofJwk(jwk);
                 }
                 default ->
                     throw new ConfigException(
-                            settingName + ": expected {pem_file, Path}, {pem, Text}, {json, Text} or {map, Map}");
+                            setting + ": expected {pem_file, Path}, {pem, Text}, {json, Text} or {map, Map}");
             };
         } catch (IOException e) {
-            throw new ConfigException(settingName + ": " + Causes.cannotRead(value.word(), e));
+            throw new ConfigException(setting + ": " + Causes.cannotRead(value.word(), e));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(settingName + ": " + e.getMessage());
+            throw new ConfigException(setting + ": " + e.getMessage());
         }
     }
 }

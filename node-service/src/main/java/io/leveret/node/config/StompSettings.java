@@ -64,11 +64,11 @@ public record StompSettings(
 
     /** Returns the errors that would prevent STOMP from starting. Blocks while loading the certificates. */
     public static List<String> validate(Map<String, String> variables) {
-        EnvironmentSettings settings = new EnvironmentSettings(variables);
+        EnvironmentSettings env = new EnvironmentSettings(variables);
         try {
-            StompSettings stomp = read(settings);
+            StompSettings stomp = read(env);
             if (stomp.plain != null && !stomp.plain.tlsListeners.isEmpty()) {
-                checkCertificates(TlsSettings.read(settings));
+                checkCertificates(TlsSettings.read(env));
             }
             if (stomp.web != null) {
                 checkCertificates(stomp.web.tls);
@@ -86,113 +86,109 @@ public record StompSettings(
     }
 
     /** @throws ConfigException if a setting is invalid */
-    static StompSettings read(EnvironmentSettings settings) {
-        Plain plain = settings.flag("LEVERET_STOMP") ? plain(settings) : null;
-        Web web = settings.flag("LEVERET_WEB_STOMP") ? web(settings) : null;
-        String user = settings.string("LEVERET_STOMP_DEFAULT_USER", "guest");
-        String exchange = settings.string("LEVERET_STOMP_TOPIC_EXCHANGE", "amq.topic");
+    static StompSettings read(EnvironmentSettings env) {
+        Plain plain = env.flag("LEVERET_STOMP") ? plain(env) : null;
+        Web web = env.flag("LEVERET_WEB_STOMP") ? web(env) : null;
+        String user = env.string("LEVERET_STOMP_DEFAULT_USER", "guest");
+        String exchange = env.string("LEVERET_STOMP_TOPIC_EXCHANGE", "amq.topic");
         if (!ShortString.fits(exchange)) {
             throw new ConfigException("LEVERET_STOMP_TOPIC_EXCHANGE: the name is longer than 255 bytes");
         }
         return new StompSettings(
-                Plugins.optionalIn(settings.environment()),
+                Plugins.optionalIn(env.environment()),
                 user.equals(NONE)
                         ? null
-                        : new StompConfig.Passcode(user, settings.string("LEVERET_STOMP_DEFAULT_PASS", "guest")),
-                settings.string("LEVERET_STOMP_DEFAULT_VHOST", "/"),
+                        : new StompConfig.Passcode(user, env.string("LEVERET_STOMP_DEFAULT_PASS", "guest")),
+                env.string("LEVERET_STOMP_DEFAULT_VHOST", "/"),
                 exchange,
-                settings.optional("LEVERET_STOMP_NACK_REQUEUE") == null || settings.flag("LEVERET_STOMP_NACK_REQUEUE"),
-                settings.flag("LEVERET_STOMP_HIDE_SERVER_INFO"),
-                settings.seconds("LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS", 10),
+                env.optional("LEVERET_STOMP_NACK_REQUEUE") == null || env.flag("LEVERET_STOMP_NACK_REQUEUE"),
+                env.flag("LEVERET_STOMP_HIDE_SERVER_INFO"),
+                env.seconds("LEVERET_STOMP_LOGIN_TIMEOUT_SECONDS", 10),
                 plain,
                 web);
     }
 
-    private static Plain plain(EnvironmentSettings settings) {
-        List<InetSocketAddress> tlsListeners =
-                settings.optional(TLS_PORT) == null ? List.of() : settings.listeners(TLS_PORT, 0);
-        if (!tlsListeners.isEmpty() && !TlsSettings.hasCertificate(settings)) {
+    private static Plain plain(EnvironmentSettings env) {
+        List<InetSocketAddress> tlsListeners = env.optional(TLS_PORT) == null ? List.of() : env.listeners(TLS_PORT, 0);
+        if (!tlsListeners.isEmpty() && !TlsSettings.hasCertificate(env)) {
             throw new ConfigException(
                     TLS_PORT + " needs the node's certificate: set LEVERET_TLS_CERTIFICATE (ssl_options.certfile)");
         }
         return new Plain(
-                settings.listeners("LEVERET_STOMP_PORT", 61_613),
+                env.listeners("LEVERET_STOMP_PORT", 61_613),
                 tlsListeners,
-                AmqpSettings.proxies(settings, AmqpSettings.STOMP_PROXY_PROTOCOL),
-                readMaxFrameBytes(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES),
-                settings.flag("LEVERET_STOMP_IMPLICIT_CONNECT"),
-                settings.flag("LEVERET_STOMP_CERT_LOGIN"));
+                AmqpSettings.proxies(env, AmqpSettings.STOMP_PROXY_PROTOCOL),
+                frameLimit(env, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES),
+                env.flag("LEVERET_STOMP_IMPLICIT_CONNECT"),
+                env.flag("LEVERET_STOMP_CERT_LOGIN"));
     }
 
     /** Reads a frame size limit, capped at the largest possible message size. */
-    private static int readMaxFrameBytes(EnvironmentSettings settings, String name, int fallback) {
-        return (int) Math.min(
-                ServerLimits.MESSAGE_BYTES_HARD_LIMIT, NodeLimits.number(settings, name, fallback, 1, Long.MAX_VALUE));
+    private static int frameLimit(EnvironmentSettings env, String name, int fallback) {
+        return (int) Math.min(ServerLimits.BODY_BYTES_LIMIT, NodeLimits.number(env, name, fallback, 1, Long.MAX_VALUE));
     }
 
-    private static Web web(EnvironmentSettings settings) {
-        String path = settings.string(PATH, "/ws");
+    private static Web web(EnvironmentSettings env) {
+        String path = env.string(PATH, "/ws");
         if (!path.matches("/[\\w./~-]*")) {
             throw new ConfigException(PATH + ": " + Values.invalid("path", path, "one such as /ws"));
         }
-        String frameType = settings.string(FRAME_TYPE, "text");
+        String frameType = env.string(FRAME_TYPE, "text");
         if (!frameType.equals("text") && !frameType.equals("binary")) {
             throw new ConfigException(FRAME_TYPE + ": " + Values.invalid("value", frameType, "text or binary"));
         }
-        int defaultMaxFrameBytes = readMaxFrameBytes(settings, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES);
+        int stompLimit = frameLimit(env, "LEVERET_STOMP_MAX_FRAME_SIZE", DEFAULT_MAX_FRAME_BYTES);
         return new Web(
-                webListener(settings, "LEVERET_WEB_STOMP_PORT", "15674", "LEVERET_WEB_STOMP_BIND"),
-                webTls(settings),
-                AmqpSettings.proxies(settings, AmqpSettings.WEB_STOMP_PROXY_PROTOCOL),
+                webListener(env, "LEVERET_WEB_STOMP_PORT", "15674", "LEVERET_WEB_STOMP_BIND"),
+                webTls(env),
+                AmqpSettings.proxies(env, AmqpSettings.WEB_STOMP_PROXY_PROTOCOL),
                 new WebSocketConfig(
                         path,
                         frameType.equals("text") ? Framing.TEXT : Framing.BINARY,
-                        readMaxFrameBytes(settings, "LEVERET_WEB_STOMP_MAX_FRAME_SIZE", defaultMaxFrameBytes),
-                        origins(settings),
-                        settings.flag("LEVERET_WEB_STOMP_HTTP_AUTH")));
+                        frameLimit(env, "LEVERET_WEB_STOMP_MAX_FRAME_SIZE", stompLimit),
+                        origins(env),
+                        env.flag("LEVERET_WEB_STOMP_HTTP_AUTH")));
     }
 
     private static List<InetSocketAddress> webListener(
-            EnvironmentSettings settings, String name, String fallback, String bindVariable) {
-        String port = settings.string(name, fallback);
+            EnvironmentSettings env, String name, String fallback, String bindVariable) {
+        String port = env.string(name, fallback);
         return port.equals(NONE)
                 ? List.of()
                 : List.of(new InetSocketAddress(
-                        settings.localAddress(bindVariable, settings.string("LEVERET_BIND", "0.0.0.0")),
+                        env.localAddress(bindVariable, env.string("LEVERET_BIND", "0.0.0.0")),
                         EnvironmentSettings.port(name, port)));
     }
 
-    private static Set<String> origins(EnvironmentSettings settings) {
+    private static Set<String> origins(EnvironmentSettings env) {
         Set<String> origins = new HashSet<>();
-        for (String each : settings.string(ORIGINS, "").split("[,\\s]+", -1)) {
-            if (each.matches("[A-Za-z][\\w+.-]*://[^/*]+")) {
-                origins.add(each.toLowerCase(Locale.ROOT));
-            } else if (!each.isEmpty()) {
+        for (String origin : env.string(ORIGINS, "").split("[,\\s]+", -1)) {
+            if (origin.matches("[A-Za-z][\\w+.-]*://[^/*]+")) {
+                origins.add(origin.toLowerCase(Locale.ROOT));
+            } else if (!origin.isEmpty()) {
                 throw new ConfigException(
-                        ORIGINS + ": " + Values.invalid("origin", each, "one such as https://app.example.com"));
+                        ORIGINS + ": " + Values.invalid("origin", origin, "one such as https://app.example.com"));
             }
         }
         return Set.copyOf(origins);
     }
 
-    private static @Nullable TlsSettings webTls(EnvironmentSettings settings) {
-        List<InetSocketAddress> listeners = webListener(settings, WEB_TLS_PORT, NONE, "LEVERET_WEB_STOMP_TLS_BIND");
+    private static @Nullable TlsSettings webTls(EnvironmentSettings env) {
+        List<InetSocketAddress> listeners = webListener(env, WEB_TLS_PORT, NONE, "LEVERET_WEB_STOMP_TLS_BIND");
         if (listeners.isEmpty()) {
             return null;
         }
-        boolean verifyPeer = settings.flag(WEB_VERIFY);
+        boolean verifyPeer = env.flag(WEB_VERIFY);
         return new TlsSettings(
                 listeners,
                 new TlsFiles(
-                        MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_CERTIFICATE", WEB_TLS_PORT),
-                        MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_KEY", WEB_TLS_PORT),
-                        settings.optional("LEVERET_WEB_STOMP_TLS_PASSWORD"),
-                        verifyPeer
-                                ? MetricsSettings.requiredFile(settings, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY)
-                                : null),
-                TlsSettings.clientCertificates(verifyPeer, settings.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
+                        MetricsSettings.requiredFile(env, "LEVERET_WEB_STOMP_TLS_CERTIFICATE", WEB_TLS_PORT),
+                        MetricsSettings.requiredFile(env, "LEVERET_WEB_STOMP_TLS_KEY", WEB_TLS_PORT),
+                        env.optional("LEVERET_WEB_STOMP_TLS_PASSWORD"),
+                        verifyPeer ? MetricsSettings.requiredFile(env, "LEVERET_WEB_STOMP_TLS_CA", WEB_VERIFY) : null),
+                TlsSettings.clientCertificates(verifyPeer, env.flag("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT")),
                 TlsConfig.UserNameSource.DISTINGUISHED_NAME,
-                TlsSettings.versions(settings, "LEVERET_WEB_STOMP_TLS_VERSIONS"),
+                TlsSettings.versions(env, "LEVERET_WEB_STOMP_TLS_VERSIONS"),
                 false,
                 false);
     }

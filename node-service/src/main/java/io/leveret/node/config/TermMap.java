@@ -30,8 +30,8 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
             throw new ConfigException(settingName + ": expected a map, or a list of {key, value}");
         }
         Map<String, ErlangTerm> entries = new LinkedHashMap<>();
-        for (ErlangTerm each : list.elements()) {
-            if (!(each instanceof ErlangTerm.Tuple pair) || pair.elements().size() != 2) {
+        for (ErlangTerm element : list.elements()) {
+            if (!(element instanceof ErlangTerm.Tuple pair) || pair.elements().size() != 2) {
                 throw new ConfigException(settingName + ": expected a map, or a list of {key, value}");
             }
             entries.putIfAbsent(pair.elements().get(0).word(), pair.elements().get(1));
@@ -40,10 +40,10 @@ record TermMap(String settingName, Map<String, ErlangTerm> entries) {
     }
 
     /** Rejects all other keys, because ignoring a misspelt restriction would admit more users than intended. */
-    TermMap checkAllowedKeys(String... keys) {
-        for (String each : entries.keySet()) {
-            if (!List.of(keys).contains(each)) {
-                throw new ConfigException(settingName + ": " + Values.invalid("key", each, String.join(", ", keys)));
+    TermMap allowOnly(String... keys) {
+        for (String key : entries.keySet()) {
+            if (!List.of(keys).contains(key)) {
+                throw new ConfigException(settingName + ": " + Values.invalid("key", key, String.join(", ", keys)));
             }
         }
         return this;

@@ -52,59 +52,59 @@ public record TlsSettings(
      *
      * @throws ConfigException if the settings contradict each other
      */
-    static @Nullable TlsSettings read(EnvironmentSettings settings) {
-        if (settings.flag(REQUIRE) && !settings.flag(CLUSTER)) {
+    static @Nullable TlsSettings read(EnvironmentSettings env) {
+        if (env.flag(REQUIRE) && !env.flag(CLUSTER)) {
             throw new ConfigException(REQUIRE + "=true needs " + CLUSTER + "=true");
         }
-        Path certificate = path(settings, CERTIFICATE);
-        Path keyStore = path(settings, KEYSTORE);
+        Path certificate = path(env, CERTIFICATE);
+        Path keyStore = path(env, KEYSTORE);
         Path chain = certificate == null ? keyStore : certificate;
         if (chain == null) {
             DEPENDENT_VARIABLES.stream()
-                    .filter(name -> settings.optional(name) != null)
+                    .filter(name -> env.optional(name) != null)
                     .findFirst()
                     .ifPresent(name -> {
                         throw new ConfigException(name + " has no effect without " + CERTIFICATE + " or " + KEYSTORE);
                     });
             return null;
         }
-        Path key = path(settings, KEY);
+        Path key = path(env, KEY);
         if (certificate != null && (key == null || keyStore != null)) {
             throw new ConfigException(CERTIFICATE + " requires " + KEY + ", and cannot be combined with " + KEYSTORE);
         }
         if (keyStore != null && key != null) {
             throw new ConfigException(KEYSTORE + " and " + KEY + " are mutually exclusive");
         }
-        Path caFile = path(settings, CA);
-        boolean verifyPeer = settings.flag(VERIFY_PEER);
-        if ((verifyPeer || settings.flag(CLUSTER)) != (caFile != null)) {
+        Path caFile = path(env, CA);
+        boolean verifyPeer = env.flag(VERIFY_PEER);
+        if ((verifyPeer || env.flag(CLUSTER)) != (caFile != null)) {
             throw new ConfigException(
                     CA + " must be set if, and only if, " + VERIFY_PEER + "=true or " + CLUSTER + "=true");
         }
-        if (settings.flag(FAIL_IF_NO_PEER_CERT) && !verifyPeer) {
+        if (env.flag(FAIL_IF_NO_PEER_CERT) && !verifyPeer) {
             throw new ConfigException(FAIL_IF_NO_PEER_CERT + "=true has no effect without " + VERIFY_PEER + "=true");
         }
         return new TlsSettings(
-                settings.listeners(PORT, 5_671),
-                new TlsFiles(chain, key, settings.optional(PASSWORD), caFile),
-                clientCertificates(verifyPeer, settings.flag(FAIL_IF_NO_PEER_CERT)),
-                loginFrom(settings.string(LOGIN_FROM, "distinguished_name")),
-                versions(settings, VERSIONS),
-                settings.flag(CLUSTER),
-                settings.flag(REQUIRE));
+                env.listeners(PORT, 5_671),
+                new TlsFiles(chain, key, env.optional(PASSWORD), caFile),
+                clientCertificates(verifyPeer, env.flag(FAIL_IF_NO_PEER_CERT)),
+                loginFrom(env.string(LOGIN_FROM, "distinguished_name")),
+                versions(env, VERSIONS),
+                env.flag(CLUSTER),
+                env.flag(REQUIRE));
     }
 
-    static boolean hasCertificate(EnvironmentSettings settings) {
-        return settings.optional(CERTIFICATE) != null || settings.optional(KEYSTORE) != null;
+    static boolean hasCertificate(EnvironmentSettings env) {
+        return env.optional(CERTIFICATE) != null || env.optional(KEYSTORE) != null;
     }
 
     /**
      * Rejects host names with an underscore if cluster TLS is enabled. Java matches no certificate against such a name,
      * so the nodes could never connect.
      */
-    static void checkHosts(EnvironmentSettings settings, List<MemberAddress> members) {
+    static void checkHosts(EnvironmentSettings env, List<MemberAddress> members) {
         for (MemberAddress address : members) {
-            if (address.host().contains("_") && settings.flag(CLUSTER)) {
+            if (address.host().contains("_") && env.flag(CLUSTER)) {
                 throw new ConfigException(
                         CLUSTER + ": a certificate cannot name the host " + address.host()
                                 + ", because it has an underscore. Give the nodes other host names, or addresses, in LEVERET_INITIAL_MEMBERS");
@@ -125,8 +125,8 @@ public record TlsSettings(
     }
 
     /** Returns the TLS versions that the given variable enables. */
-    static List<String> versions(EnvironmentSettings settings, String name) {
-        return settings.list(name, String.join(",", TlsProtocols.VERSIONS)).stream()
+    static List<String> versions(EnvironmentSettings env, String name) {
+        return env.list(name, String.join(",", TlsProtocols.VERSIONS)).stream()
                 .map(value -> parseVersion(name, value))
                 .toList();
     }
@@ -149,8 +149,8 @@ public record TlsSettings(
                 LOGIN_FROM + ": " + Values.invalid("value", value, "distinguished_name or common_name"));
     }
 
-    private static @Nullable Path path(EnvironmentSettings settings, String name) {
-        String value = settings.optional(name);
+    private static @Nullable Path path(EnvironmentSettings env, String name) {
+        String value = env.optional(name);
         return value == null ? null : Path.of(value).toAbsolutePath();
     }
 

@@ -14,7 +14,7 @@ final class WebTls {
      *
      * @param settingName the name of the setting, for error messages
      */
-    static ClientTls loadAndValidate(String settingName, Map<String, String> options) {
+    static ClientTls load(String settingName, Map<String, String> options) {
         try {
             ClientTls tls = ClientTls.of(options, true);
             if (tls.authorities() != null || tls.certificate() != null) {

@@ -31,7 +31,7 @@ public final class ReadinessMonitor implements AutoCloseable {
     private final PeerControlClient peers;
     private final ReadinessRule rule = new ReadinessRule();
     private final Worker worker;
-    private volatile boolean hasBetterAlternative;
+    private volatile boolean hasAlternative;
 
     public ReadinessMonitor(NodeControl node, PeerControlClient peers, FaultHandler faultHandler) {
         this.node = node;
@@ -42,14 +42,14 @@ public final class ReadinessMonitor implements AutoCloseable {
     /** Never blocks. */
     public boolean isReady() {
         ControlContext context = node.context();
-        return context != null && context.peerLinks().reachesMajority() && !hasBetterAlternative;
+        return context != null && context.peerLinks().reachesMajority() && !hasAlternative;
     }
 
     private long poll() {
         ControlContext context = node.context();
         if (context == null || context.peerLinks().brokenPeers().isEmpty()) {
             rule.reset();
-        } else if (hasBetterAlternative || context.peerLinks().hasAffectedClients()) {
+        } else if (hasAlternative || context.peerLinks().hasAffectedClients()) {
             Throwable failure = FaultIsolation.runCatching(() -> compareWithPeers(context));
             if (failure != null) {
                 LOG.debug("cannot read the links of the other nodes", failure);
@@ -57,16 +57,16 @@ public final class ReadinessMonitor implements AutoCloseable {
             }
         }
         NodeName alternative = rule.alternative();
-        if (context != null && alternative != null && !hasBetterAlternative) {
+        if (context != null && alternative != null && !hasAlternative) {
             LOG.warn(
                     "this node reports itself as not ready: its clients use queues on {}, to which its link is broken."
                             + " Clients should connect to {}. Run cluster_status, and repair the network",
                     context.peerLinks().brokenPeers(),
                     alternative);
-        } else if (alternative == null && hasBetterAlternative) {
+        } else if (alternative == null && hasAlternative) {
             LOG.info("broken links no longer affect this node's readiness: no other node reaches more queue leaders");
         }
-        hasBetterAlternative = alternative != null;
+        hasAlternative = alternative != null;
         return POLL_NANOS;
     }
 

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     private final LinkServer linkServer;
     private final ReplicationLinks links;
-    private final RemoteClusterStatusCache statusCache = new RemoteClusterStatusCache();
+    private final RemoteClusterStatusCache statuses = new RemoteClusterStatusCache();
     private final PairServer server;
 
     public ClusterPairManager(LinkServices services, LinkServer linkServer, ReplicationLinks links) {
         super(services);
         this.linkServer = linkServer;
         this.links = links;
-        this.server = new PairServer(services, statusCache);
+        this.server = new PairServer(services, statuses);
     }
 
     @Override
     void reconcile(ClusterImage image) {
         DefinitionsImage definitions = image.definitions();
-        statusCache.retainVhosts(vhost ->
+        statuses.retainVhosts(vhost ->
                 definitions.vhost(vhost) != null && definitions.role(vhost) != VhostReplicationState.Role.PASSIVE);
         super.reconcile(image);
     }
@@ -44,7 +44,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
 
     @Override
     PairMonitor newTask(VhostName vhost) {
-        return new PairMonitor(new LocalVhost(services, vhost), statusCache, () -> {
+        return new PairMonitor(new LocalVhost(services, vhost), statuses, () -> {
             StandbyView view = links.localStatus(vhost);
             return view == null ? null : view.link();
         });
@@ -55,7 +55,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
         if (PairRequest.isPairRequest(request)) {
             return server.handle(vhost, request);
         } else if (isLegacyPoll(request)) {
-            statusCache.put(
+            statuses.put(
                     vhost,
                     RemoteClusterStatusCache.UNNAMED_FOLLOWER,
                     services.clock().nanoTime());
@@ -72,7 +72,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     }
 
     public List<RemoteClusterStatus> remoteStatuses() {
-        return statusCache.list(services.clock().nanoTime());
+        return statuses.list(services.clock().nanoTime());
     }
 
     /** Removes the remote cluster's URIs from an active vhost, so that it no longer connects to it. Blocks. */

@@ -55,7 +55,7 @@ final class CopyVerifier {
 
     private final Clusters clusters;
     private final @Nullable String queueFilter;
-    private long retryMillisSpent;
+    private long retryMillis;
 
     /** @param queueFilter the single queue to verify, or null for all queues */
     CopyVerifier(Clusters clusters, @Nullable String queueFilter) {
@@ -84,7 +84,7 @@ final class CopyVerifier {
                 checks.add(last);
             }
             suspects += last.readNext(this::read);
-            if (suspects > MAX_SUSPECTS || clusters.nowMillis() - startMillis - retryMillisSpent > READ_MILLIS) {
+            if (suspects > MAX_SUSPECTS || clusters.nowMillis() - startMillis - retryMillis > READ_MILLIS) {
                 break;
             }
         }
@@ -110,23 +110,23 @@ final class CopyVerifier {
     private QueueComparison.PagePair read(String queue, IdRangeSet ids) throws LinkException {
         while (true) {
             long startMillis = clusters.nowMillis();
-            QueueCopyResponse passiveResponse = clusters.queryPassive(queue, ids);
+            QueueCopyResponse passive = clusters.queryPassive(queue, ids);
             QueueComparison.PagePair pages = new QueueComparison.PagePair(
-                    passiveResponse,
-                    passiveResponse instanceof QueueCopyResponse.Checksums page
+                    passive,
+                    passive instanceof QueueCopyResponse.Checksums page
                             ? clusters.queryActive(queue, ids.within(MessageId.ZERO, page.to()))
-                            : passiveResponse);
-            if (pages.active() instanceof QueueCopyResponse.Checksums || retryMillisSpent >= RETRY_MILLIS) {
+                            : passive);
+            if (pages.active() instanceof QueueCopyResponse.Checksums || retryMillis >= RETRY_MILLIS) {
                 return pages;
             }
             clusters.pause();
-            retryMillisSpent += Math.max(1, clusters.nowMillis() - startMillis);
+            retryMillis += Math.max(1, clusters.nowMillis() - startMillis);
         }
     }
 
     /** Rechecks the suspects. A suspect is only a difference if it persists after the link reports having caught up. */
     private void resolveSuspects(List<QueueComparison> checks) throws LinkException {
-        long deadline = clusters.nowMillis() + CATCH_UP_MILLIS - retryMillisSpent;
+        long deadline = clusters.nowMillis() + CATCH_UP_MILLIS - retryMillis;
         for (int attempt = 0; attempt < RECHECKS; attempt++) {
             List<QueueComparison> unresolved =
                     checks.stream().filter(QueueComparison::hasSuspects).toList();
@@ -134,13 +134,13 @@ final class CopyVerifier {
                 return;
             }
             long readAtMillis = clusters.nowMillis();
-            Function<String, LinkProgress> progressByQueue = clusters.linkProgress();
-            while (clusters.nowMillis() < deadline && isAnyCatchingUp(unresolved, progressByQueue, readAtMillis)) {
+            Function<String, LinkProgress> progressOf = clusters.linkProgress();
+            while (clusters.nowMillis() < deadline && isAnyCatchingUp(unresolved, progressOf, readAtMillis)) {
                 clusters.pause();
-                progressByQueue = clusters.linkProgress();
+                progressOf = clusters.linkProgress();
             }
             for (QueueComparison comparison : unresolved) {
-                LinkProgress progress = progressByQueue.apply(comparison.name);
+                LinkProgress progress = progressOf.apply(comparison.name);
                 comparison.recheck(this::read);
                 if (progress.untilMillis() <= readAtMillis) {
                     comparison.markBehind(
@@ -153,9 +153,9 @@ final class CopyVerifier {
 
     /** Whether any queue is slightly behind. Queues that are far behind are not worth waiting for. */
     private static boolean isAnyCatchingUp(
-            List<QueueComparison> unresolved, Function<String, LinkProgress> progressByQueue, long readAtMillis) {
+            List<QueueComparison> unresolved, Function<String, LinkProgress> progressOf, long readAtMillis) {
         return unresolved.stream()
-                .mapToLong(comparison -> progressByQueue.apply(comparison.name).untilMillis())
+                .mapToLong(comparison -> progressOf.apply(comparison.name).untilMillis())
                 .anyMatch(until -> until <= readAtMillis && until > readAtMillis - CATCH_UP_MILLIS);
     }
 }

@@ -40,7 +40,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private final LocalVhost local;
-    private final QueueDeletionTracker deletionTracker;
+    private final QueueDeletionTracker deletions;
     private final UserNameStore userNameStore;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(warning -> {});
     private @Nullable DefinitionsSnapshot snapshot;
@@ -74,9 +74,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private @Nullable String removalRefusal;
     private long removedAtNanos;
 
-    DefinitionFollower(LocalVhost local, QueueDeletionTracker deletionTracker, UserNameStore userNameStore) {
+    DefinitionFollower(LocalVhost local, QueueDeletionTracker deletions, UserNameStore userNameStore) {
         this.local = local;
-        this.deletionTracker = deletionTracker;
+        this.deletions = deletions;
         this.userNameStore = userNameStore;
         this.desired = new VhostDefinitions(DefinitionsImage.EMPTY, local.name());
         this.localQueues = new VhostDefinitions(localImage(), local.name()).queues();
@@ -122,14 +122,14 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
 
     void applyResponse(LinkResponse response) throws LinkException {
         SnapshotPatch patch = response.changes().patch();
-        DefinitionsSnapshot newSnapshot =
+        DefinitionsSnapshot updated =
                 patch != null && snapshot != null ? patch.applyTo(snapshot) : response.definitions();
-        if (newSnapshot != null) {
-            snapshot = newSnapshot;
-            desired = VhostDefinitions.of(newSnapshot, local.name());
+        if (updated != null) {
+            snapshot = updated;
+            desired = VhostDefinitions.of(updated, local.name());
             activeQueues = desired.queues();
         }
-        if (newSnapshot != null
+        if (updated != null
                 || localImage() != checkedImage
                 || (additionRefusal != null && isRetryDue(checkedAtNanos))) {
             applyAdditions();
@@ -144,12 +144,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         checkedImage = localImage();
         checkedAtNanos = local.services().clock().nanoTime();
         Set<UserName> users = updateReplicatedUsers();
-        Map<Boolean, List<DefinitionChange>> removalsByIsPermission = desired.removals(localImage(), users).stream()
+        Map<Boolean, List<DefinitionChange>> partitioned = desired.removals(localImage(), users).stream()
                 .collect(Collectors.partitioningBy(change -> change instanceof DefinitionChange.DeletePermission
                         || change instanceof DefinitionChange.DeleteTopicPermission));
         additionRefusal = Stream.of(
                         local.applyDefinitions(userChanges(users)),
-                        local.applyDefinitions(removalsByIsPermission.getOrDefault(true, List.of())),
+                        local.applyDefinitions(partitioned.getOrDefault(true, List.of())),
                         local.applyDefinitions(additions(users)),
                         local.applyDefinitions(userDeletions(users)))
                 .flatMap(Optional::stream)
@@ -158,11 +158,12 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         copiedUsers = desired.image();
         copiedNames = users;
         localQueues = new VhostDefinitions(localImage(), local.name()).queues();
-        removals = removalsByIsPermission.getOrDefault(false, List.of());
+        removals = partitioned.getOrDefault(false, List.of());
         removalBatch.retainAll(removals.stream().map(VhostDefinitions::encode).collect(Collectors.toSet()));
         queuesToDelete = queuesDeletedBy(removals, localImage());
         blockedQueues = activeQueues.stream()
-                .filter(each -> !removals.isEmpty() && (queuesToDelete.contains(each) || !localQueues.contains(each)))
+                .filter(queue ->
+                        !removals.isEmpty() && (queuesToDelete.contains(queue) || !localQueues.contains(queue)))
                 .collect(Collectors.toSet());
         removalRefusal = removals.isEmpty() ? null : removalRefusal;
     }
@@ -175,12 +176,11 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
             additions.removeIf(change -> VhostDefinitions.withoutGrant(change) != null);
         }
         if (!flags.isEnabled(Feature.STANDBY_VERIFY)) {
-            VhostSettings activeSettings = desired.image().vhostSettings(local.name());
-            VhostSettings compatibleSettings =
-                    new VhostSettings(activeSettings.isTraced(), activeSettings.defaultQueueType());
+            VhostSettings active = desired.image().vhostSettings(local.name());
+            VhostSettings compatible = new VhostSettings(active.isTraced(), active.defaultQueueType());
             if (additions.removeIf(DefinitionChange.SetVhostSettings.class::isInstance)
-                    && !compatibleSettings.equals(localImage().vhostSettings(local.name()))) {
-                additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatibleSettings));
+                    && !compatible.equals(localImage().vhostSettings(local.name()))) {
+                additions.add(new DefinitionChange.SetVhostSettings(local.name(), compatible));
             }
         }
         return additions;
@@ -201,17 +201,17 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 .filter(change -> removalBatch.contains(VhostDefinitions.encode(change)))
                 .toList();
         // Removals that block a new queue of the same name go first. The others then also wait for that queue.
-        List<DefinitionChange> blockingRemovals = due.stream()
+        List<DefinitionChange> blocking = due.stream()
                 .filter(change -> !blockedQueues.isEmpty()
                         && !Collections.disjoint(queuesDeletedBy(List.of(change), localImage()), blockedQueues))
                 .toList();
-        due = blockingRemovals.isEmpty() ? due : blockingRemovals;
+        due = blocking.isEmpty() ? due : blocking;
         try {
             for (String queue : queuesDeletedBy(due, localImage())) {
-                if (!deletionTracker.isDeleted(queue)) {
+                if (!deletions.isDeleted(queue)) {
                     local.setAsideFrom(
                             queue,
-                            deletionTracker.firstUndeletedId(queue),
+                            deletions.firstUndeletedId(queue),
                             "the active cluster no longer has their queue, and nothing shows that it was deleted on purpose");
                 }
             }
@@ -220,7 +220,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
             removalRefusal = e.getMessage();
         }
         removedAtNanos = local.services().clock().nanoTime();
-        if (blockingRemovals.isEmpty() || removalRefusal != null) {
+        if (blocking.isEmpty() || removalRefusal != null) {
             removalBatch.clear();
         }
         applyAdditions();

@@ -105,9 +105,9 @@ sealed interface LinkRequest {
     private static void writePoll(RecordWriter out, Poll poll) {
         out.putFixedLong(poll.digest());
         out.putFlag(poll.acceptsMessages());
-        out.putList(poll.requests(), (writer, each) -> {
-            writer.putShortText(each.queue());
-            QueueCopyCodec.write(writer, each.request());
+        out.putList(poll.requests(), (writer, addressed) -> {
+            writer.putShortText(addressed.queue());
+            QueueCopyCodec.write(writer, addressed.request());
         });
     }
 

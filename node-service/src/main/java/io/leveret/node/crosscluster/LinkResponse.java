@@ -85,11 +85,11 @@ record LinkResponse(
         }
         out.putList(responses, QueueCopyCodec::write);
         // Release 1.0.0 stops reading here.
-        ReplicationLineage replicationLineage = site.history();
-        if (replicationLineage != null) {
-            out.putShortText(replicationLineage.follower());
-            out.putVarint(replicationLineage.mark());
-            out.putList(replicationLineage.marks().entrySet(), (writer, entry) -> {
+        ReplicationLineage lineage = site.history();
+        if (lineage != null) {
+            out.putShortText(lineage.follower());
+            out.putVarint(lineage.mark());
+            out.putList(lineage.marks().entrySet(), (writer, entry) -> {
                 writer.putShortText(entry.getKey());
                 writer.putVarint(entry.getValue());
             });

@@ -36,7 +36,7 @@ public final class LinkServer implements AutoCloseable {
     private final WorkerPool pollPool = new WorkerPool("replication", THREADS, MAX_QUEUED_REQUESTS);
 
     /** A separate pool, because role changes block and must not delay the polls of other vhosts. */
-    private final WorkerPool roleChangePool = new WorkerPool("replication-roles", 1, MAX_QUEUED_REQUESTS);
+    private final WorkerPool rolePool = new WorkerPool("replication-roles", 1, MAX_QUEUED_REQUESTS);
 
     private final Map<VhostName, SnapshotCache> snapshotsByVhost = new ConcurrentHashMap<>();
     private final QueueTombstones tombstones = new QueueTombstones();
@@ -57,9 +57,8 @@ public final class LinkServer implements AutoCloseable {
                 .exceptionally(LinkServer::toRefusal);
     }
 
-    static byte[] toRefusal(Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    static byte[] toRefusal(Throwable e) {
+        Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
         if (cause instanceof LinkException
                 || cause instanceof CodecException
                 || cause instanceof DefinitionsUnavailableException) {
@@ -80,8 +79,7 @@ public final class LinkServer implements AutoCloseable {
         } else if (request instanceof LinkRequest.Hello) {
             return CompletableFuture.completedFuture(new LinkResponse(localSite(image, vhost), null, List.of()));
         }
-        return CompletableFuture.supplyAsync(
-                () -> handleStateChange(new LocalVhost(services, vhost), request), roleChangePool);
+        return CompletableFuture.supplyAsync(() -> changeState(new LocalVhost(services, vhost), request), rolePool);
     }
 
     private VhostSiteInfo localSite(ClusterImage image, VhostName vhost) {
@@ -111,7 +109,7 @@ public final class LinkServer implements AutoCloseable {
                 .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));
     }
 
-    private LinkResponse handleStateChange(LocalVhost vhost, LinkRequest request) {
+    private LinkResponse changeState(LocalVhost vhost, LinkRequest request) {
         try {
             if (request instanceof LinkRequest.Yield yieldRequest) {
                 List<String> returnUris = verifyReturnUris(vhost, yieldRequest.returnUris());
@@ -123,7 +121,7 @@ public final class LinkServer implements AutoCloseable {
                         .with(VhostReplicationState.Role.PASSIVE)
                         .with(new VhostReplicationState.Pair(
                                 current.pair().id(), current.pair().term() + 1))
-                        .with(new VhostReplicationState.ReplicationProgress(0, handOver.epochBase(), 0, 0))
+                        .with(new VhostReplicationState.Progress(0, handOver.epochBase(), 0, 0))
                         .with(current.history().withoutMark()));
                 LOG.info("vhost '{}' is passive after a switchover", vhost.name());
             } else if (request instanceof LinkRequest.Resume resume) {
@@ -162,20 +160,20 @@ public final class LinkServer implements AutoCloseable {
     }
 
     /** Verifies that this cluster can replicate from the other one, before any publishers are blocked. */
-    private List<String> verifyReturnUris(LocalVhost vhost, List<String> providedUris) throws LinkException {
-        VhostReplicationState localState = vhost.replication();
-        List<String> returnUris = providedUris.isEmpty() ? localState.source() : providedUris;
-        if (returnUris.isEmpty()) {
+    private List<String> verifyReturnUris(LocalVhost vhost, List<String> provided) throws LinkException {
+        VhostReplicationState local = vhost.replication();
+        List<String> uris = provided.isEmpty() ? local.source() : provided;
+        if (uris.isEmpty()) {
             throw new LinkException(
                     "it has no address of this cluster yet. Give this cluster's AMQP URIs to 'standby switchover'");
         }
         try (RemoteClusterConnection remote =
-                RemoteClusterConnection.connect(returnUris, vhost.name(), 0, services.clock())) {
+                RemoteClusterConnection.connect(uris, vhost.name(), 0, services.clock())) {
             VhostSiteInfo site = remote.send(new LinkRequest.Hello()).site();
-            if (!site.pair().isSame(localState.pair()) || site.role() != VhostReplicationState.Role.PASSIVE) {
-                throw new LinkException(RemoteClusterConnection.redact(returnUris) + " is not its passive cluster");
+            if (!site.pair().isSame(local.pair()) || site.role() != VhostReplicationState.Role.PASSIVE) {
+                throw new LinkException(RemoteClusterConnection.redact(uris) + " is not its passive cluster");
             }
-            return returnUris;
+            return uris;
         }
     }
 
@@ -186,17 +184,17 @@ public final class LinkServer implements AutoCloseable {
         return current;
     }
 
-    private static VhostReplicationState requireYielding(VhostReplicationState current, long revision)
+    private static VhostReplicationState requireYielding(VhostReplicationState state, long revision)
             throws LinkException {
-        if (current.role() != VhostReplicationState.Role.YIELDING || current.revision() != revision) {
+        if (state.role() != VhostReplicationState.Role.YIELDING || state.revision() != revision) {
             throw new LinkException("the switchover has ended there");
         }
-        return current;
+        return state;
     }
 
     @Override
     public void close() {
         pollPool.close();
-        roleChangePool.close();
+        rolePool.close();
     }
 }

@@ -27,9 +27,9 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     private static final int EPOCH_BASE_JITTER = 1 << 24;
 
     private final LocalVhost local;
-    private final ActiveClusterClient activeCluster;
-    private final List<String> sourceUris;
-    private final QueueDeletionTracker deletionTracker;
+    private final ActiveClusterClient active;
+    private final List<String> uris;
+    private final QueueDeletionTracker deletions;
     private final DefinitionFollower definitions;
     private final VhostReplicator replicator;
     private String pairId;
@@ -42,21 +42,17 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
 
     private long comparedIndex;
 
-    /** Validates the active cluster and prepares the vhost, resuming from the progress in {@code previousStatus}. */
-    LinkSession(
-            LocalVhost local,
-            VhostReplicationState initialState,
-            ActiveClusterClient activeCluster,
-            LinkStatus previousStatus)
+    /** Validates the active cluster and prepares the vhost, resuming from the progress in {@code previous}. */
+    LinkSession(LocalVhost local, VhostReplicationState initial, ActiveClusterClient active, LinkStatus previous)
             throws LinkException {
         this.local = local;
-        this.activeCluster = activeCluster;
-        this.sourceUris = initialState.source();
-        this.pairId = initialState.pair().id();
+        this.active = active;
+        this.uris = initial.source();
+        this.pairId = initial.pair().id();
 
-        this.remoteSite = activeCluster.send(new LinkRequest.Hello()).site();
+        this.remoteSite = active.send(new LinkRequest.Hello()).site();
         if (pairId.isEmpty()) {
-            remoteSite = activeCluster.send(new LinkRequest.Attach()).site();
+            remoteSite = active.send(new LinkRequest.Attach()).site();
             DefinitionFollower.clearQueues(local);
             // An empty copy has no queues in doubt.
             pairId = updateState((current, image) -> current.with(remoteSite.pair())
@@ -65,23 +61,23 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                     .pair()
                     .id();
         }
-        VhostReplicationState alignedState = updateState(this::alignWithRemote);
-        long storedUntilMillis = alignedState.progress().untilMillis();
-        this.deletionTracker = new QueueDeletionTracker(alignedState.history().checkedIndex());
+        VhostReplicationState aligned = updateState(this::align);
+        long storedUntil = aligned.progress().untilMillis();
+        this.deletions = new QueueDeletionTracker(aligned.history().checkedIndex());
         this.definitions = new DefinitionFollower(
-                local, deletionTracker, names -> updateState((current, image) -> current.withUsers(names)));
+                local, deletions, names -> updateState((current, image) -> current.withUsers(names)));
         this.replicator = new VhostReplicator(
                 this,
                 definitions,
-                storedUntilMillis == 0 ? 0 : Math.max(storedUntilMillis, previousStatus.untilMillis()),
-                storedUntilMillis == 0 ? List.of() : previousStatus.queues(),
+                storedUntil == 0 ? 0 : Math.max(storedUntil, previous.untilMillis()),
+                storedUntil == 0 ? List.of() : previous.queues(),
                 local.services().randomness()::nextLong);
     }
 
     /** Whether the vhost's role, source and pair are unchanged since this session started. */
     boolean isStillValid(VhostReplicationState current) {
         return current.role() == VhostReplicationState.Role.PASSIVE
-                && current.source().equals(sourceUris)
+                && current.source().equals(uris)
                 && current.pair().id().equals(pairId);
     }
 
@@ -95,8 +91,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     /** Returns the state that the passive vhost must store before it accepts any data from the remote site. */
-    private VhostReplicationState alignWithRemote(VhostReplicationState current, ClusterImage image)
-            throws LinkException {
+    private VhostReplicationState align(VhostReplicationState current, ClusterImage image) throws LinkException {
         String error = remoteSite.incompatibilityReason(current);
         if (error != null) {
             throw new LinkException(error);
@@ -121,22 +116,22 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     void runRound() throws IOException {
         alarm = local.services().alarm().get();
         replicator.runRound(local.services().clock().currentTimeMillis(), alarm != null);
-        deletionTracker.onRoundCompleted(replicator.lastRoundMillis(), replicator.syncedUntilMillis());
-        long storedUntilMillis = local.replication().progress().untilMillis();
-        if (replicator.syncedUntilMillis() == 0 && storedUntilMillis != 0) {
+        deletions.onRoundCompleted(replicator.lastRoundMillis(), replicator.syncedUntilMillis());
+        long storedUntil = local.replication().progress().untilMillis();
+        if (replicator.syncedUntilMillis() == 0 && storedUntil != 0) {
             LOG.warn(
                     "vhost '{}': the copy lacks messages that it had, and is not complete until they are copied again",
                     local.name());
             updateState((current, image) -> current.with(current.progress().withUntilMillis(0)));
-        } else if (replicator.syncedUntilMillis() - storedUntilMillis > STORE_INTERVAL_MILLIS
+        } else if (replicator.syncedUntilMillis() - storedUntil > STORE_INTERVAL_MILLIS
                 || isFirstCheck(local.replication())) {
 
             storeProgress();
-            if (storedUntilMillis == 0 && replicator.syncedUntilMillis() != 0) {
+            if (storedUntil == 0 && replicator.syncedUntilMillis() != 0) {
                 LOG.info("vhost '{}': the copy is complete", local.name());
             }
         }
-        if (storedUntilMillis != 0 && !hasTriedLegacyCleanup && !isLegacyLinkRunning()) {
+        if (storedUntil != 0 && !hasTriedLegacyCleanup && !isLegacyLinkRunning()) {
             hasTriedLegacyCleanup = true;
             removeLegacyLink();
         }
@@ -165,8 +160,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     /** Sets the checked index, capped at the last mark, because a rolled-back cluster may reuse later indexes. */
     private VhostReplicationState withCheckedIndex(VhostReplicationState current) {
         return current.with(current.history()
-                .withCheckedIndex(Math.min(
-                        deletionTracker.checkedIndex(), current.progress().activeIndex())));
+                .withCheckedIndex(
+                        Math.min(deletions.checkedIndex(), current.progress().activeIndex())));
     }
 
     /**
@@ -174,10 +169,10 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
      * back and reuses those epochs, the missing mark reveals it.
      */
     private void recordMark() throws LinkException {
-        String storedFollower = local.replication().history().follower();
-        String follower = storedFollower.isEmpty()
+        String stored = local.replication().history().follower();
+        String follower = stored.isEmpty()
                 ? Long.toHexString(local.services().randomness().nextLong())
-                : storedFollower;
+                : stored;
         boolean supportsMarks = remoteSite.history() != null && local.supportsLineage();
         sendStateChange(supportsMarks ? new LinkRequest.Mark(follower) : new LinkRequest.Attach());
         updateState((current, image) -> {
@@ -190,7 +185,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     private void requireAligned(VhostReplicationState current, ClusterImage image) throws LinkException {
-        if (!isStillValid(current) || !alignWithRemote(current, image).equals(current)) {
+        if (!isStillValid(current) || !align(current, image).equals(current)) {
             throw new LinkException("the state of a cluster has changed; resynchronising");
         }
     }
@@ -205,11 +200,11 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     private void removeLegacyLink() throws LinkException {
-        Optional<LegacyReplicationLink> legacyLink =
+        Optional<LegacyReplicationLink> legacy =
                 LegacyReplicationLink.find(local.services().store().image(), local.name());
-        if (legacyLink.isPresent()) {
+        if (legacy.isPresent()) {
             try {
-                activeCluster.deleteUnused(QueueKind.STANDBY_NAME);
+                active.deleteUnused(QueueKind.STANDBY_NAME);
             } catch (ClientException e) {
                 LOG.warn(
                         "vhost '{}': delete the queue {} of the active cluster, which is no longer needed: {}",
@@ -217,24 +212,22 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                         QueueKind.STANDBY_NAME,
                         e.reason());
             }
-            local.applyDefinitions(List.of(legacyLink.get().deletion()));
+            local.applyDefinitions(List.of(legacy.get().deletion()));
         }
     }
 
     @Override
     public List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws LinkException {
         LinkRequest.Poll poll = new LinkRequest.Poll(definitions.digest(), alarm == null, requests);
-        LinkResponse response = activeCluster.send(
-                remoteSite.history() == null
-                        ? poll
-                        : new LinkRequest.PollChanges(poll, deletionTracker.receivedIndex()));
+        LinkResponse response = active.send(
+                remoteSite.history() == null ? poll : new LinkRequest.PollChanges(poll, deletions.receivedIndex()));
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }
-        deletionTracker.recordTombstones(
+        deletions.recordTombstones(
                 response.changes().tombstones(), remoteSite.metadataIndex(), definitions.localQueues());
         if (response.responses().stream().anyMatch(QueueCopyResponse.Compared.class::isInstance)) {
             comparedIndex = remoteSite.metadataIndex();
@@ -245,7 +238,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         }
         definitions.applyResponse(response);
         return IntStream.range(0, requests.size())
-                .mapToObj(i -> deletionTracker.applyDeletions(
+                .mapToObj(i -> deletions.applyDeletions(
                         requests.get(i).queue(), response.responses().get(i)))
                 .toList();
     }
@@ -261,7 +254,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     }
 
     void sendStateChange(LinkRequest request) throws LinkException {
-        remoteSite = activeCluster.send(request).site();
+        remoteSite = active.send(request).site();
     }
 
     /** The remote cluster's state as of its last response. */

@@ -37,13 +37,13 @@ record LinkStatus(
     /** @param node null if no node reports the link */
     StandbyView toView(
             VhostName vhost,
-            VhostReplicationState storedState,
+            VhostReplicationState stored,
             @Nullable String node,
             @Nullable Switchover switchover,
             long nowMillis) {
-        String role = storedState.role().name().toLowerCase(Locale.ROOT);
-        List<String> source = RemoteClusterConnection.redact(storedState.source());
-        if (storedState.role() != VhostReplicationState.Role.PASSIVE) {
+        String role = stored.role().name().toLowerCase(Locale.ROOT);
+        List<String> source = RemoteClusterConnection.redact(stored.source());
+        if (stored.role() != VhostReplicationState.Role.PASSIVE) {
             return new StandbyView(
                     vhost.value(),
                     role,
@@ -53,15 +53,15 @@ record LinkStatus(
                     null,
                     null,
                     null,
-                    storedState.history().isPromoted() ? true : null);
+                    stored.history().isPromoted() ? true : null);
         }
-        long storedUntil = storedState.progress().untilMillis();
+        long storedUntil = stored.progress().untilMillis();
         Long lag = lag(storedUntil == 0 ? 0 : Math.max(storedUntil, untilMillis), nowMillis);
         boolean isFresh = nowMillis - roundEndMillis < MAX_COUNT_AGE_MILLIS;
-        List<StandbyView.Copy> queueViews = queues.stream()
-                .map(progress -> toQueueView(progress, isFresh, nowMillis))
+        List<StandbyView.Copy> copies = queues.stream()
+                .map(queue -> toCopyView(queue, isFresh, nowMillis))
                 .toList();
-        boolean hasCounts = isFresh && queueViews.stream().allMatch(copy -> copy.waiting() != null);
+        boolean hasCounts = isFresh && copies.stream().allMatch(copy -> copy.waiting() != null);
         String reason = error == null && !isFresh && roundEndMillis != 0
                 ? "the last round ended " + (nowMillis - roundEndMillis) / 1000 + " seconds ago"
                 : error;
@@ -72,7 +72,7 @@ record LinkStatus(
                         : lag == null || roundEndMillis == 0 ? StandbyView.Link.STARTING : StandbyView.Link.RUNNING,
                 lag,
                 hasCounts
-                        ? queueViews.stream()
+                        ? copies.stream()
                                 .mapToLong(copy -> Objects.requireNonNull(copy.waiting()))
                                 .sum()
                         : null,
@@ -80,16 +80,16 @@ record LinkStatus(
                 lag == null ? INCOMPLETE_PREFIX + Objects.requireNonNullElse(error, BACKLOG_REASON) : reason,
                 switchover == null ? null : switchover.waitingFor(),
                 switchover == null ? null : switchover.error());
-        return new StandbyView(vhost.value(), role, source, link, queueViews);
+        return new StandbyView(vhost.value(), role, source, link, copies);
     }
 
-    private static StandbyView.Copy toQueueView(CopyProgress queue, boolean isFresh, long nowMillis) {
-        QueueCopyResponse.QueueStatus queueStatus = isFresh ? queue.status() : null;
+    private static StandbyView.Copy toCopyView(CopyProgress queue, boolean isFresh, long nowMillis) {
+        QueueCopyResponse.QueueStatus status = isFresh ? queue.status() : null;
         return new StandbyView.Copy(
                 queue.queue(),
                 lag(queue.syncedUntilMillis(), nowMillis),
-                queueStatus == null ? null : queueStatus.messages(),
-                queueStatus == null ? null : queueStatus.unsent(),
+                status == null ? null : status.messages(),
+                status == null ? null : status.unsent(),
                 queue.error() == null && queue.syncedUntilMillis() == 0
                         ? INCOMPLETE_PREFIX + BACKLOG_REASON
                         : queue.error());

@@ -41,9 +41,9 @@ import java.util.stream.IntStream;
 record LocalVhost(LinkServices services, VhostName name) {
     static final String SET_ASIDE_PREFIX = "copy-";
 
-    private static final long RESPONSE_TIMEOUT_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final int MAX_ATTEMPTS = 5;
-    private static final int MAX_IN_FLIGHT_PROPOSALS = 64;
+    private static final int MAX_IN_FLIGHT = 64;
 
     @FunctionalInterface
     interface StateUpdate {
@@ -95,7 +95,7 @@ record LocalVhost(LinkServices services, VhostName name) {
             inFlight.add(services.store().submit(new DefinitionChange.Replicated(name, changes.get(i))));
             boolean isLastOfKind = i + 1 == changes.size()
                     || changes.get(i + 1).getClass() != changes.get(i).getClass();
-            while (inFlight.size() > (isLastOfKind ? 0 : MAX_IN_FLIGHT_PROPOSALS)) {
+            while (inFlight.size() > (isLastOfKind ? 0 : MAX_IN_FLIGHT)) {
                 outcomes.add(await(inFlight.remove()));
             }
         }
@@ -114,7 +114,7 @@ record LocalVhost(LinkServices services, VhostName name) {
     /** Returns the first of these queues that has messages or does not respond. */
     Optional<String> firstWithMessages(Collection<String> queues) throws LinkException {
         List<QueueCopyRequest.Addressed> requests = queues.stream()
-                .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.Survey(0, MessageId.ZERO)))
+                .map(queue -> new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Survey(0, MessageId.ZERO)))
                 .toList();
         List<QueueCopyResponse> responses = queryLeaders(requests);
         return IntStream.range(0, requests.size())
@@ -167,25 +167,25 @@ record LocalVhost(LinkServices services, VhostName name) {
 
     private final class PageReader implements SetAsideStore.Source {
         private final String queue;
-        private final IdRangeSet remainingIds;
+        private final IdRangeSet remaining;
 
         private List<MessageCopy> page = List.of();
 
         PageReader(String queue, IdRangeSet ids) {
             this.queue = queue;
-            this.remainingIds = ids.copy();
+            this.remaining = ids.copy();
         }
 
         boolean hasNext() throws LinkException {
-            while (page.isEmpty() && !remainingIds.isEmpty()) {
+            while (page.isEmpty() && !remaining.isEmpty()) {
                 QueueCopyResponse response = queryLeaders(List.of(
-                                new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Read(remainingIds.copy()))))
+                                new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.Read(remaining.copy()))))
                         .get(0);
                 if (!(response instanceof QueueCopyResponse.Page pageResponse)) {
                     throw readFailure(queue, response);
                 }
                 page = pageResponse.copies();
-                remainingIds.removeRange(MessageId.ZERO, pageResponse.to());
+                remaining.removeRange(MessageId.ZERO, pageResponse.to());
             }
             return !page.isEmpty();
         }
@@ -209,13 +209,13 @@ record LocalVhost(LinkServices services, VhostName name) {
 
     static <T> T await(CompletionStage<T> stage) throws LinkException {
         try {
-            return stage.toCompletableFuture().get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw new LinkException(
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (TimeoutException e) {
             throw new LinkException(
-                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(RESPONSE_TIMEOUT_SECONDS)));
+                    Causes.timedOut("request to the local cluster", Duration.ofSeconds(TIMEOUT_SECONDS)));
         } catch (InterruptedException e) {
             Interruption.restore();
             throw new LinkException("this node is stopping");

@@ -33,15 +33,15 @@ record PairClient(RemoteClusterConnection remote) {
 
     List<String> listQueues(String after) throws LinkException {
         return send(new PairRequest.ListQueues(after), in -> in.getList(RecordReader::getShortText))
-                .orElseThrow(PairClient::unsupportedError);
+                .orElseThrow(PairClient::unsupported);
     }
 
     QueueCopyResponse fetchChecksums(String queue, IdRangeSet ids) throws LinkException {
         return send(new PairRequest.Checksum(queue, ids), QueueCopyCodec::readResponse)
-                .orElseThrow(PairClient::unsupportedError);
+                .orElseThrow(PairClient::unsupported);
     }
 
-    private static LinkException unsupportedError() {
+    private static LinkException unsupported() {
         return new LinkException("the active cluster cannot compute checksums, because it has nodes of release 1.0.0."
                 + " Nothing was compared. Upgrade all its nodes; replication is not affected");
     }

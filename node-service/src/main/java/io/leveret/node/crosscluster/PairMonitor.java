@@ -36,7 +36,7 @@ final class PairMonitor implements VhostTaskManager.Task {
     private static final String PROBE_CLUSTER_ID = "probed";
 
     private final LocalVhost local;
-    private final RemoteClusterStatusCache statusCache;
+    private final RemoteClusterStatusCache statuses;
     private final Supplier<StandbyView.@Nullable Link> linkState;
     private final BlockingThread thread = new BlockingThread("replication-watch", this::onUnexpectedError);
     private volatile boolean isStopped;
@@ -52,10 +52,9 @@ final class PairMonitor implements VhostTaskManager.Task {
     private @Nullable String clusterName;
 
     /** @param linkState supplies the state of the replication link, which runs on the same node */
-    PairMonitor(
-            LocalVhost local, RemoteClusterStatusCache statusCache, Supplier<StandbyView.@Nullable Link> linkState) {
+    PairMonitor(LocalVhost local, RemoteClusterStatusCache statuses, Supplier<StandbyView.@Nullable Link> linkState) {
         this.local = local;
-        this.statusCache = statusCache;
+        this.statuses = statuses;
         this.linkState = linkState;
     }
 
@@ -75,18 +74,18 @@ final class PairMonitor implements VhostTaskManager.Task {
         if (isStopped) {
             return;
         }
-        VhostReplicationState localState = local.replication();
+        VhostReplicationState current = local.replication();
         long now = local.services().clock().nanoTime();
-        if (!localState.source().equals(sourceUris) || localState.role() != role) {
+        if (!current.source().equals(sourceUris) || current.role() != role) {
             disconnect();
-            sourceUris = localState.source();
-            role = localState.role();
+            sourceUris = current.source();
+            role = current.role();
             nextContactNanos = now;
         }
         try {
             updateFederationName();
             if (!sourceUris.isEmpty() && now - nextContactNanos >= 0) {
-                contact(localState, now);
+                contact(current, now);
             }
         } catch (LinkException e) {
             LOG.debug("vhost '{}': no contact with the other cluster: {}", local.name(), e.getMessage());
@@ -100,8 +99,8 @@ final class PairMonitor implements VhostTaskManager.Task {
         local.services().timers().schedule(this::start, delayNanos);
     }
 
-    private void contact(VhostReplicationState localState, long now) throws LinkException {
-        nextContactNanos = now + (localState.role() == VhostReplicationState.Role.PASSIVE ? 0 : PROBE_INTERVAL_NANOS);
+    private void contact(VhostReplicationState current, long now) throws LinkException {
+        nextContactNanos = now + (current.role() == VhostReplicationState.Role.PASSIVE ? 0 : PROBE_INTERVAL_NANOS);
         if (remote == null) {
             try {
                 remote = RemoteClusterConnection.connect(
@@ -111,61 +110,61 @@ final class PairMonitor implements VhostTaskManager.Task {
                 throw e;
             }
         }
-        if (localState.role() == VhostReplicationState.Role.PASSIVE) {
-            report(remote, localState);
+        if (current.role() == VhostReplicationState.Role.PASSIVE) {
+            sendReport(remote, current);
         } else {
             probe(remote);
         }
     }
 
-    private void report(RemoteClusterConnection activeCluster, VhostReplicationState localState) throws LinkException {
+    private void sendReport(RemoteClusterConnection active, VhostReplicationState current) throws LinkException {
         StandbyView.Link state = linkState.get();
         if (state != null) {
             // Add a prefix, because the reason is shown in the active cluster but applies to this one.
             String reason = state.reason() == null ? null : "on the follower: " + state.reason();
-            new PairClient(activeCluster).sendReport(report(localState, state.state(), state.lagMillis(), reason));
+            new PairClient(active).sendReport(toReport(current, state.state(), state.lagMillis(), reason));
         }
-        VhostSiteInfo site = activeCluster.send(new LinkRequest.Hello()).site();
+        VhostSiteInfo site = active.send(new LinkRequest.Hello()).site();
         // Consumer activity in a diverged history must not auto-delete a queue whose messages exist only locally.
-        if (site.role() != VhostReplicationState.Role.PASSIVE && site.incompatibilityReason(localState) == null) {
-            QueueInspector.syncConsumerPresence(local, activeCluster);
+        if (site.role() != VhostReplicationState.Role.PASSIVE && site.incompatibilityReason(current) == null) {
+            QueueInspector.syncConsumerPresence(local, active);
         }
     }
 
     /** Checks whether both sides are active. The local role and term must hold before and after the request. */
-    private void probe(RemoteClusterConnection remoteCluster) throws LinkException {
+    private void probe(RemoteClusterConnection other) throws LinkException {
         VhostReplicationState before = local.awaitCurrentImage().definitions().replication(local.name());
-        VhostSiteInfo site = remoteCluster.send(new LinkRequest.Hello()).site();
+        VhostSiteInfo site = other.send(new LinkRequest.Hello()).site();
         ClusterImage image = local.awaitCurrentImage();
-        VhostReplicationState localState = image.definitions().replication(local.name());
+        VhostReplicationState current = image.definitions().replication(local.name());
         boolean wasDualActive = isDualActive;
-        isDualActive = Stream.of(before.role(), site.role(), localState.role())
+        isDualActive = Stream.of(before.role(), site.role(), current.role())
                         .noneMatch(VhostReplicationState.Role.PASSIVE::equals)
-                && localState.pair().equals(before.pair())
-                && site.pair().isSame(localState.pair())
+                && current.pair().equals(before.pair())
+                && site.pair().isSame(current.pair())
                 // After a failover, a DNS name may resolve to this cluster.
                 && !site.belongsTo(image);
         if (!isDualActive) {
-            statusCache.remove(local.name(), PROBE_CLUSTER_ID);
+            statuses.remove(local.name(), PROBE_CLUSTER_ID);
             return;
         }
         String redactedUris = String.join(", ", RemoteClusterConnection.redact(sourceUris));
         if (!wasDualActive) {
             LOG.warn("{}", RemoteClusterStatus.dualActiveWarning(local.name().value(), redactedUris));
         }
-        statusCache.put(
+        statuses.put(
                 local.name(),
                 new PairRequest.Report(PROBE_CLUSTER_ID, redactedUris, "", "", null, null),
                 local.services().clock().nanoTime());
-        new PairClient(remoteCluster).sendReport(report(localState, "", null, null));
+        new PairClient(other).sendReport(toReport(current, "", null, null));
     }
 
-    private PairRequest.Report report(
-            VhostReplicationState localState, String state, @Nullable Long lagMillis, @Nullable String reason) {
+    private PairRequest.Report toReport(
+            VhostReplicationState current, String state, @Nullable Long lagMillis, @Nullable String reason) {
         DefinitionsImage image = local.services().store().image();
         String name = image.clusterName();
         String id = String.valueOf(image.globalParameters().getOrDefault(BootstrapDefinitions.CLUSTER_ID, name));
-        return new PairRequest.Report(id, name, localState.pair().id(), state, lagMillis, reason);
+        return new PairRequest.Report(id, name, current.pair().id(), state, lagMillis, reason);
     }
 
     /** Updates {@link VhostSettings#federationName} if it is unset, or if the active cluster was renamed. */
@@ -197,7 +196,7 @@ final class PairMonitor implements VhostTaskManager.Task {
         RemoteClusterConnection connection = remote;
         remote = null;
         isDualActive = false;
-        statusCache.remove(local.name(), PROBE_CLUSTER_ID);
+        statuses.remove(local.name(), PROBE_CLUSTER_ID);
         if (connection != null) {
             connection.close();
         }

@@ -18,12 +18,12 @@ final class PairServer implements AutoCloseable {
     private static final int MAX_QUEUED_REQUESTS = 10_000;
 
     private final LinkServices services;
-    private final RemoteClusterStatusCache statusCache;
+    private final RemoteClusterStatusCache statuses;
     private final WorkerPool worker = new WorkerPool("replication-checks", 1, MAX_QUEUED_REQUESTS);
 
-    PairServer(LinkServices services, RemoteClusterStatusCache statusCache) {
+    PairServer(LinkServices services, RemoteClusterStatusCache statuses) {
         this.services = services;
-        this.statusCache = statusCache;
+        this.statuses = statuses;
     }
 
     /** Handles a request. The stage never fails: errors are encoded as a refusal. */
@@ -40,14 +40,14 @@ final class PairServer implements AutoCloseable {
         if (request instanceof PairRequest.Report report) {
             VhostReplicationState localState = inspector.image().definitions().replication(inspector.vhost());
             if (!report.isActive() || localState.pair().isSame(new VhostReplicationState.Pair(report.pairId(), 0))) {
-                statusCache.put(inspector.vhost(), report, services.clock().nanoTime());
+                statuses.put(inspector.vhost(), report, services.clock().nanoTime());
             }
             return CompletableFuture.completedFuture(out -> {});
         } else if (!inspector.isEnabled()) {
             return CompletableFuture.failedFuture(new LinkException(FLAG_DISABLED_ERROR));
-        } else if (request instanceof PairRequest.ListQueues listRequest) {
+        } else if (request instanceof PairRequest.ListQueues list) {
             return CompletableFuture.completedFuture(
-                    out -> out.putList(inspector.namesAfter(listRequest.after()), RecordWriter::putShortText));
+                    out -> out.putList(inspector.namesAfter(list.after()), RecordWriter::putShortText));
         } else if (request instanceof PairRequest.Checksum checksum) {
             return inspector
                     .checksums(checksum.queue(), checksum.ids())
@@ -55,7 +55,7 @@ final class PairServer implements AutoCloseable {
         }
         return inspector
                 .consumerPresence()
-                .thenApply(presenceByQueue -> out -> out.putList(presenceByQueue.entrySet(), (writer, entry) -> {
+                .thenApply(presence -> out -> out.putList(presence.entrySet(), (writer, entry) -> {
                     writer.putShortText(entry.getKey());
                     writer.putFlag(entry.getValue());
                 }));

@@ -152,9 +152,9 @@ final class QueueComparison {
             throw new LinkException("malformed response from the other cluster: an empty page of checksums");
         }
         Map<MessageId, Long> passiveChecksums = new TreeMap<>();
-        checksumsUpTo(passivePage, to).forEach(checksum -> passiveChecksums.put(checksum.id(), checksum.checksum()));
+        upTo(passivePage, to).forEach(checksum -> passiveChecksums.put(checksum.id(), checksum.checksum()));
         IdRangeSet missingIds = new IdRangeSet();
-        for (QueueCopyResponse.MessageChecksum checksum : checksumsUpTo(activePage, to)) {
+        for (QueueCopyResponse.MessageChecksum checksum : upTo(activePage, to)) {
             Long passiveChecksum = passiveChecksums.remove(checksum.id());
             if (passiveChecksum == null) {
                 missingIds.add(checksum.id());
@@ -175,16 +175,15 @@ final class QueueComparison {
                 activePage.incarnation());
     }
 
-    private static List<QueueCopyResponse.MessageChecksum> checksumsUpTo(
-            QueueCopyResponse.Checksums page, MessageId to) {
+    private static List<QueueCopyResponse.MessageChecksum> upTo(QueueCopyResponse.Checksums page, MessageId to) {
         return page.checksums().stream()
                 .filter(checksum -> checksum.id().compareTo(to) <= 0)
                 .toList();
     }
 
     /** Reports the queue as behind: the link has not caught up, so the suspects may still be in flight. */
-    void markBehind(String explanation) {
-        countSuspects(Finding.BEHIND, explanation);
+    void markBehind(String detail) {
+        countSuspects(Finding.BEHIND, detail);
     }
 
     /** Reports the remaining suspects as differences. */
@@ -199,9 +198,9 @@ final class QueueComparison {
         countSuspects(Finding.DIFFERENT, description);
     }
 
-    private void countSuspects(Finding result, String explanation) {
+    private void countSuspects(Finding result, String detail) {
         if (hasSuspects()) {
-            recordFinding(result, explanation);
+            recordFinding(result, detail);
             missing += activeOnly.size();
             extra += passiveOnly.size();
             dropSuspects();
@@ -214,12 +213,10 @@ final class QueueComparison {
         oneSidedPage = null;
     }
 
-    private void recordFinding(Finding newFinding, String explanation) {
+    private void recordFinding(Finding newFinding, String detail) {
         if (newFinding.compareTo(finding) > 0) {
             finding = newFinding;
-            reason = explanation.length() > MAX_REASON_LENGTH
-                    ? explanation.substring(0, MAX_REASON_LENGTH)
-                    : explanation;
+            reason = detail.length() > MAX_REASON_LENGTH ? detail.substring(0, MAX_REASON_LENGTH) : detail;
         }
     }
 
@@ -251,28 +248,28 @@ final class QueueComparison {
     }
 
     static QueueComparison fromCursor(String cursor) throws LinkException {
-        String errorMessage = "the cursor is not one that the last step has returned";
+        String error = "the cursor is not one that the last step has returned";
         try {
             if (cursor.length() > MAX_CURSOR_LENGTH) {
-                throw new LinkException(errorMessage);
+                throw new LinkException(error);
             }
             RecordReader in = RecordReader.ofChecksummed(Base64.getUrlDecoder().decode(cursor));
             if (in.getByte() != CURSOR_VERSION) {
-                throw new LinkException(errorMessage);
+                throw new LinkException(error);
             }
-            QueueComparison check = new QueueComparison(in.getShortText());
-            check.lastComparedId = in.getId();
-            check.endId = in.getId();
-            check.compared = in.getVarint();
-            check.different = in.getVarint();
-            check.missing = in.getVarint();
-            check.extra = in.getVarint();
-            check.skipped = in.getVarint();
-            check.finding = in.getEnum(Finding.values());
-            check.reason = in.getOptionalText();
-            return check;
+            QueueComparison comparison = new QueueComparison(in.getShortText());
+            comparison.lastComparedId = in.getId();
+            comparison.endId = in.getId();
+            comparison.compared = in.getVarint();
+            comparison.different = in.getVarint();
+            comparison.missing = in.getVarint();
+            comparison.extra = in.getVarint();
+            comparison.skipped = in.getVarint();
+            comparison.finding = in.getEnum(Finding.values());
+            comparison.reason = in.getOptionalText();
+            return comparison;
         } catch (IllegalArgumentException e) {
-            throw new LinkException(errorMessage);
+            throw new LinkException(error);
         }
     }
 }

@@ -59,7 +59,7 @@ final class QueueDeletionTracker {
             queuesInDoubt.addAll(queues);
             deletedQueues.clear();
         } else {
-            tombstones.forEach(this::recordTombstones);
+            tombstones.forEach(this::recordTombstone);
         }
         receivedIndex = index;
         queuesInDoubt.retainAll(queues);
@@ -67,7 +67,7 @@ final class QueueDeletionTracker {
         deletedEpochs.keySet().retainAll(queues);
     }
 
-    private void recordTombstones(QueueTombstones.Tombstone tombstone) {
+    private void recordTombstone(QueueTombstones.Tombstone tombstone) {
         if (tombstone.isLoss()) {
             queuesInDoubt.add(tombstone.queue());
             deletedQueues.remove(tombstone.queue());

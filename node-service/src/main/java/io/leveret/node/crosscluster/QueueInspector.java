@@ -30,7 +30,7 @@ record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost
     /** See {@link PairRequest.ListQueues}. */
     List<String> namesAfter(String after) {
         return queueNames().stream()
-                .filter(each -> each.compareTo(after) > 0)
+                .filter(name -> name.compareTo(after) > 0)
                 .sorted()
                 .limit(PairRequest.MAX_QUEUES)
                 .toList();
@@ -56,7 +56,7 @@ record QueueInspector(LinkServices services, ClusterImage image, VhostName vhost
     /** Returns whether each auto-delete queue has consumers. Queues whose leader does not respond are omitted. */
     CompletionStage<Map<String, Boolean>> consumerPresence() {
         List<QueueCopyRequest.Addressed> requests = autoDeleteQueues().stream()
-                .map(each -> new QueueCopyRequest.Addressed(each, new QueueCopyRequest.GetConsumerStatus()))
+                .map(queue -> new QueueCopyRequest.Addressed(queue, new QueueCopyRequest.GetConsumerStatus()))
                 .toList();
         return queryLeaders(requests).thenApply(responses -> {
             Map<String, Boolean> queues = new LinkedHashMap<>();

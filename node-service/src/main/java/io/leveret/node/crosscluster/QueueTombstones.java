@@ -43,7 +43,7 @@ final class QueueTombstones implements MetadataListener {
             completeAfterIndex = image.index();
             return;
         }
-        Set<QueueName> exclusiveQueues = delta.definitions().queuesDeleted().stream()
+        Set<QueueName> exclusive = delta.definitions().queuesDeleted().stream()
                 .filter(QueueDefinition::isExclusive)
                 .map(QueueDefinition::name)
                 .collect(Collectors.toSet());
@@ -51,7 +51,7 @@ final class QueueTombstones implements MetadataListener {
             VhostName vhost = change.queue().vhost();
             Tombstone tombstone = toTombstone(change, delta.isDeliberateDeletion());
             if (tombstone != null
-                    && !exclusiveQueues.contains(change.queue())
+                    && !exclusive.contains(change.queue())
                     && image.definitions().replication(vhost).isPaired()) {
                 entries.add(new Entry(image.index(), vhost, tombstone));
             }

@@ -31,28 +31,26 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
 
     /** Parses and validates the URIs. The vhost must have the same name in both clusters. */
     static List<BrokerAddress> parseAddresses(List<String> uris, VhostName vhost) throws LinkException {
-        if (uris.isEmpty()
-                || uris.size() > MAX_URIS
-                || uris.stream().anyMatch(each -> each.length() > MAX_URI_LENGTH)) {
+        if (uris.isEmpty() || uris.size() > MAX_URIS || uris.stream().anyMatch(uri -> uri.length() > MAX_URI_LENGTH)) {
             throw new LinkException(
                     "give 1 to " + MAX_URIS + " AMQP URIs of at most " + MAX_URI_LENGTH + " characters");
         }
         List<BrokerAddress> addresses = new ArrayList<>();
         for (String uri : uris) {
-            String errorPrefix = "URI " + (addresses.size() + 1) + " ";
+            String prefix = "URI " + (addresses.size() + 1) + " ";
             try {
                 BrokerAddress parsed = BrokerAddress.parse(uri);
                 if (parsed.isLocal()) {
-                    throw new LinkException(errorPrefix + "has no host");
+                    throw new LinkException(prefix + "has no host");
                 } else if (parsed.vhost() != null
                         && !parsed.vhost().isEmpty()
                         && !parsed.vhost().equals(vhost.value())) {
-                    throw new LinkException(errorPrefix + "names vhost '" + parsed.vhost() + "' instead of '" + vhost
+                    throw new LinkException(prefix + "names vhost '" + parsed.vhost() + "' instead of '" + vhost
                             + "'. Leave it out, and use -p");
                 }
                 addresses.add(new BrokerAddress(uri, false, vhost.value()));
             } catch (BrokerAddress.InvalidAddressException e) {
-                throw new LinkException(errorPrefix + e.getMessage());
+                throw new LinkException(prefix + e.getMessage());
             }
         }
         return addresses;

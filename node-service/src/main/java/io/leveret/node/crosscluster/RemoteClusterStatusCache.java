@@ -50,17 +50,17 @@ final class RemoteClusterStatusCache {
     synchronized List<RemoteClusterStatus> list(long nowNanos) {
         List<RemoteClusterStatus> statuses = new ArrayList<>();
         reportsByVhost.forEach((vhost, clusters) -> {
-            clusters.values().removeIf(report -> nowNanos - report.receivedNanos > RETENTION_NANOS);
-            clusters.forEach((id, report) -> statuses.add(new RemoteClusterStatus(
+            clusters.values().removeIf(timed -> nowNanos - timed.receivedNanos > RETENTION_NANOS);
+            clusters.forEach((id, timed) -> statuses.add(new RemoteClusterStatus(
                     vhost.value(),
                     id,
-                    report.report.isActive(),
+                    timed.report.isActive(),
                     new StandbyView.Follower(
-                            report.report.name(),
-                            report.report.state(),
-                            report.report.lagMillis(),
-                            TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - report.receivedNanos)),
-                            report.report.reason()))));
+                            timed.report.name(),
+                            timed.report.state(),
+                            timed.report.lagMillis(),
+                            TimeUnit.NANOSECONDS.toMillis(Math.max(0, nowNanos - timed.receivedNanos)),
+                            timed.report.reason()))));
         });
         return statuses;
     }

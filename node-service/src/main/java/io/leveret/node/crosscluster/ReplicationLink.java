@@ -170,14 +170,14 @@ final class ReplicationLink implements VhostTaskManager.Task {
     }
 
     /** Times out a switchover, so that a failure of the passive cluster does not leave publishers blocked. */
-    private long checkYieldTimeout(VhostReplicationState yieldingState) throws LinkException {
+    private long checkYieldTimeout(VhostReplicationState yielding) throws LinkException {
         long now = local.services().clock().nanoTime();
-        if (yieldingState.revision() != yieldedRevision) {
-            yieldedRevision = yieldingState.revision();
+        if (yielding.revision() != yieldedRevision) {
+            yieldedRevision = yielding.revision();
             yieldedAtNanos = now;
         } else if (now - yieldedAtNanos > Switchover.YIELD_TIMEOUT_NANOS) {
             local.updateState((current, image) ->
-                    current.equals(yieldingState) ? current.with(VhostReplicationState.Role.ACTIVE) : current);
+                    current.equals(yielding) ? current.with(VhostReplicationState.Role.ACTIVE) : current);
             LOG.warn(
                     "vhost '{}': the other cluster has not finished the switchover, so this one stays active",
                     local.name());
@@ -186,11 +186,11 @@ final class ReplicationLink implements VhostTaskManager.Task {
     }
 
     private long convertLegacyLink() {
-        Optional<LegacyReplicationLink> legacyLink =
+        Optional<LegacyReplicationLink> legacy =
                 LegacyReplicationLink.find(local.services().store().image(), local.name());
         try {
-            if (legacyLink.isPresent()) {
-                new VhostRoleChanger(local).convertLegacyLink(legacyLink.get());
+            if (legacy.isPresent()) {
+                new VhostRoleChanger(local).convertLegacyLink(legacy.get());
             }
             return PAUSE_NANOS;
         } catch (LinkException e) {

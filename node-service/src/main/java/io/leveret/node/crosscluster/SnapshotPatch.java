@@ -29,10 +29,10 @@ record SnapshotPatch(long digest, List<Step> steps) {
         List<ByteBuffer> added = new ArrayList<>();
         int keepCount = 0;
         int nextIndex = 0;
-        for (ByteBuffer buffer : split(later)) {
-            int index = indexByDefinition.getOrDefault(buffer, -1);
+        for (ByteBuffer definition : split(later)) {
+            int index = indexByDefinition.getOrDefault(definition, -1);
             if (index < nextIndex) {
-                added.add(buffer);
+                added.add(definition);
                 continue;
             } else if (index > nextIndex || !added.isEmpty()) {
                 steps.add(new Step(keepCount, index - nextIndex, List.copyOf(added)));

@@ -118,15 +118,15 @@ final class Switchover {
     }
 
     private boolean checkIdle(LinkSession session, QueueMode mode, @Nullable String linkError) {
-        List<String> busyQueues = session.replicator().nonQuiescentQueues(mode);
+        List<String> busy = session.replicator().nonQuiescentQueues(mode);
         waitingFor = linkError != null
                 ? "the link (" + linkError + ")"
-                : !busyQueues.isEmpty()
-                        ? "the last messages of queue '" + busyQueues.get(0) + "'"
+                : !busy.isEmpty()
+                        ? "the last messages of queue '" + busy.get(0) + "'"
                         : session.replicator().hasSyncedDefinitions()
                                 ? "the handover"
                                 : "the last changes of definitions";
-        return linkError == null && busyQueues.isEmpty() && session.replicator().hasSyncedDefinitions();
+        return linkError == null && busy.isEmpty() && session.replicator().hasSyncedDefinitions();
     }
 
     /** Called when the link fails. If it recovers in time, the switchover continues. */

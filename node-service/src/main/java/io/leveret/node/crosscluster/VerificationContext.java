@@ -28,16 +28,12 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
     }
 
     static VerificationContext connect(LocalVhost local, ReplicationLinks links, Runnable pause) throws LinkException {
-        VhostReplicationState localState =
-                local.awaitCurrentImage().definitions().replication(local.name());
-        for (int startIndex = 0; ; startIndex++) {
+        VhostReplicationState state = local.awaitCurrentImage().definitions().replication(local.name());
+        for (int attempt = 0; ; attempt++) {
             RemoteClusterConnection remote = RemoteClusterConnection.connect(
-                    localState.source(),
-                    local.name(),
-                    startIndex,
-                    local.services().clock());
+                    state.source(), local.name(), attempt, local.services().clock());
             try {
-                if (!remote.send(new LinkRequest.Hello()).site().pair().isSame(localState.pair())) {
+                if (!remote.send(new LinkRequest.Hello()).site().pair().isSame(state.pair())) {
                     throw new LinkException("the other cluster is not the one that this vhost was copied from, has lost"
                             + " its data, or has not been copied yet. Nothing was compared: see 'standby status'");
                 }
@@ -45,7 +41,7 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
             } catch (LinkException e) {
                 remote.close();
                 // Try the next node: this one may be partitioned from its cluster, or may have left it.
-                if (startIndex + 1 >= localState.source().size()) {
+                if (attempt + 1 >= state.source().size()) {
                     throw e;
                 }
             }
@@ -90,18 +86,17 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
         if (view == null || link == null) {
             throw new LinkException("the replication link has moved to another node, or has ended. Try again");
         }
-        Map<String, CopyVerifier.LinkProgress> progressByQueue = new HashMap<>();
+        Map<String, CopyVerifier.LinkProgress> byQueue = new HashMap<>();
         for (StandbyView.Copy copy : Objects.requireNonNullElse(view.queues(), List.<StandbyView.Copy>of())) {
-            progressByQueue.put(
+            byQueue.put(
                     copy.name(),
-                    linkProgress(
-                            readAtMillis, copy.lagMillis(), copy.reason() == null ? link.reason() : copy.reason()));
+                    toProgress(readAtMillis, copy.lagMillis(), copy.reason() == null ? link.reason() : copy.reason()));
         }
-        CopyVerifier.LinkProgress vhostProgress = linkProgress(readAtMillis, link.lagMillis(), link.reason());
-        return queue -> progressByQueue.getOrDefault(queue, vhostProgress);
+        CopyVerifier.LinkProgress vhostProgress = toProgress(readAtMillis, link.lagMillis(), link.reason());
+        return queue -> byQueue.getOrDefault(queue, vhostProgress);
     }
 
-    private static CopyVerifier.LinkProgress linkProgress(
+    private static CopyVerifier.LinkProgress toProgress(
             long readAtMillis, @Nullable Long lagMillis, @Nullable String reason) {
         return new CopyVerifier.LinkProgress(lagMillis == null ? 0 : readAtMillis - lagMillis, reason);
     }

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     /** Name of the never-copied global parameter that wraps a grant, because release 1.0.0 cannot read grants. */
-    private static final String GRANT_WRAPPER_NAME = "with-grant";
+    private static final String GRANT_WRAPPER = "with-grant";
 
     /** @param remove null if the definition can only be replaced */
     private record Entry(DefinitionChange put, @Nullable DefinitionChange remove) {
@@ -71,12 +71,12 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         List<DefinitionChange> changes = new ArrayList<>();
         image.users().keySet().forEach(user -> changes.addAll(userChanges(user, DefinitionsImage.EMPTY)));
         for (Entry entry : entries(user -> true)) {
-            PutParameter compatibleChange = withoutGrant(entry.put);
-            changes.add(compatibleChange == null ? entry.put : compatibleChange);
-            if (compatibleChange != null) {
-                String encodedChange =
+            PutParameter compatible = withoutGrant(entry.put);
+            changes.add(compatible == null ? entry.put : compatible);
+            if (compatible != null) {
+                String encoded =
                         Base64.getEncoder().encodeToString(encode(entry.put).array());
-                changes.add(new PutGlobalParameter(GRANT_WRAPPER_NAME, encodedChange));
+                changes.add(new PutGlobalParameter(GRANT_WRAPPER, encoded));
             }
         }
         RecordWriter out = new RecordWriter();
@@ -85,7 +85,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
     }
 
     private static DefinitionChange unwrap(DefinitionChange change) {
-        return change instanceof PutGlobalParameter global && global.name().equals(GRANT_WRAPPER_NAME)
+        return change instanceof PutGlobalParameter global && global.name().equals(GRANT_WRAPPER)
                 ? ChangeCodec.read(new RecordReader(Base64.getDecoder().decode(String.valueOf(global.value()))))
                 : change;
     }
@@ -182,7 +182,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                         image.exchanges(vhost).values().stream()
                                 .filter(DelayQueue::isNeededBy)
                                 .map(exchange -> new DeleteExchange(exchange.name(), false)),
-                        queues().stream().map(each -> new DeleteQueue(new QueueName(vhost, each))))
+                        queues().stream().map(name -> new DeleteQueue(new QueueName(vhost, name))))
                 .toList();
     }
 

@@ -28,17 +28,16 @@ final class VhostRoleChanger {
     @Nullable
     String follow(List<String> uris, boolean isForced) throws LinkException {
         ClusterImage image = local.awaitCurrentImage();
-        VhostReplicationState localState = image.definitions().replication(local.name());
+        VhostReplicationState state = image.definitions().replication(local.name());
         Set<String> queues = new VhostDefinitions(image.definitions(), local.name()).queues();
-        boolean isPassive = localState.role() == VhostReplicationState.Role.PASSIVE;
+        boolean isPassive = state.role() == VhostReplicationState.Role.PASSIVE;
         try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
                 uris, local.name(), 0, local.services().clock())) {
             VhostSiteInfo site = requireActiveSite(remote);
-            boolean isSameLineage = site.pair().isSame(localState.pair())
-                    && !site.isRolledBack(localState)
-                    && !site.isAheadOf(localState);
+            boolean isSameLineage =
+                    site.pair().isSame(state.pair()) && !site.isRolledBack(state) && !site.isAheadOf(state);
             boolean isSuccessor =
-                    isSameLineage && site.pair().term() >= localState.pair().term() + (isPassive ? 0 : 1);
+                    isSameLineage && site.pair().term() >= state.pair().term() + (isPassive ? 0 : 1);
             boolean hasLegacyLink = LegacyReplicationLink.find(image.definitions(), local.name())
                     .isPresent();
             if (!isSuccessor && !isForced && !hasLegacyLink) {
@@ -47,28 +46,28 @@ final class VhostRoleChanger {
             boolean keepsProgress = isSuccessor && isPassive;
             becomePassive(
                     uris,
-                    keepsProgress ? localState.pair() : isSameLineage ? site.pair() : VhostReplicationState.Pair.NONE,
+                    keepsProgress ? state.pair() : isSameLineage ? site.pair() : VhostReplicationState.Pair.NONE,
                     keepsProgress);
             return null;
         } catch (LinkException e) {
             if (!e.isUnreachable() || isForced || !(isPassive || queues.isEmpty())) {
                 throw e;
             }
-            becomePassive(uris, isPassive ? localState.pair() : VhostReplicationState.Pair.NONE, isPassive);
+            becomePassive(uris, isPassive ? state.pair() : VhostReplicationState.Pair.NONE, isPassive);
             return e.getMessage();
         }
     }
 
     /** Replaces the link of release 0.3.0, once the remote cluster supports the new protocol. */
-    void convertLegacyLink(LegacyReplicationLink legacyLink) throws LinkException {
+    void convertLegacyLink(LegacyReplicationLink legacy) throws LinkException {
         try (RemoteClusterConnection remote = RemoteClusterConnection.connect(
-                legacyLink.source(), local.name(), 0, local.services().clock())) {
+                legacy.source(), local.name(), 0, local.services().clock())) {
             requireActiveSite(remote);
         }
         // An operator may have promoted the vhost meanwhile, by deleting the shovel.
         local.updateState((current, image) ->
                 LegacyReplicationLink.find(image.definitions(), local.name()).isPresent()
-                        ? toPassiveState(current, legacyLink.source(), VhostReplicationState.Pair.NONE, false)
+                        ? toPassiveState(current, legacy.source(), VhostReplicationState.Pair.NONE, false)
                         : current);
         LOG.info(
                 "vhost '{}': the shovel '{}' is replaced by a replication link",
@@ -95,12 +94,12 @@ final class VhostRoleChanger {
         Set<String> remoteQueues = snapshot == null
                 ? Set.of()
                 : VhostDefinitions.of(snapshot, local.name()).queues();
-        Optional<String> nonEmptyReason = local.firstWithMessages(queues)
-                .map(each -> "queue '" + each + "' here has messages, or does not respond");
-        Optional<String> reason = nonEmptyReason.or(() -> queues.stream()
-                .filter(each -> !remoteQueues.contains(each))
+        Optional<String> nonEmpty = local.firstWithMessages(queues)
+                .map(queue -> "queue '" + queue + "' here has messages, or does not respond");
+        Optional<String> reason = nonEmpty.or(() -> queues.stream()
+                .filter(queue -> !remoteQueues.contains(queue))
                 .findFirst()
-                .map(each -> "the other cluster does not have queue '" + each + "'"));
+                .map(queue -> "the other cluster does not have queue '" + queue + "'"));
         if (reason.isPresent()) {
             throw new LinkException("vhost '" + local.name()
                     + "' of this cluster would be replaced by a copy of the other one, but " + reason.get()
@@ -119,7 +118,7 @@ final class VhostRoleChanger {
         return current.with(VhostReplicationState.Role.PASSIVE)
                 .withSource(uris)
                 .with(pair)
-                .with(keepsProgress ? current.progress() : VhostReplicationState.ReplicationProgress.NOTHING)
+                .with(keepsProgress ? current.progress() : VhostReplicationState.Progress.NOTHING)
                 .with(keepsProgress ? current.history() : current.history().withoutMark());
     }
 
@@ -129,16 +128,16 @@ final class VhostRoleChanger {
      * @param isSwitchover whether this is the last step of a switchover, rather than an operator's command
      */
     void promote(boolean isSwitchover) throws LinkException {
-        Optional<LegacyReplicationLink> legacyLink =
+        Optional<LegacyReplicationLink> legacy =
                 LegacyReplicationLink.find(local.awaitCurrentImage().definitions(), local.name());
-        if (legacyLink.isPresent()) {
-            local.applyDefinitions(List.of(legacyLink.get().deletion()));
+        if (legacy.isPresent()) {
+            local.applyDefinitions(List.of(legacy.get().deletion()));
         }
         local.updateState((current, image) -> current.role() == VhostReplicationState.Role.PASSIVE
                 ? current.with(VhostReplicationState.Role.ACTIVE)
                         .with(new VhostReplicationState.Pair(
                                 current.pair().id(), current.pair().term() + 1))
-                        .with(VhostReplicationState.ReplicationProgress.NOTHING)
+                        .with(VhostReplicationState.Progress.NOTHING)
                         .with(
                                 isSwitchover
                                         ? current.history()

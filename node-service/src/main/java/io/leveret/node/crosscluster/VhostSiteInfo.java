@@ -56,11 +56,11 @@ record VhostSiteInfo(
     }
 
     /** Whether this site has become passive in a switchover to the given vhost, which must now complete it. */
-    boolean hasHandedOverTo(VhostReplicationState passiveState) {
+    boolean hasHandedOverTo(VhostReplicationState passive) {
         return role == VhostReplicationState.Role.PASSIVE
-                && pair.isSame(passiveState.pair())
-                && pair.term() == passiveState.pair().term() + 1
-                && activeEpochBase == passiveState.epochBase();
+                && pair.isSame(passive.pair())
+                && pair.term() == passive.pair().term() + 1
+                && activeEpochBase == passive.epochBase();
     }
 
     /**
@@ -68,11 +68,11 @@ record VhostSiteInfo(
      * the feature flag there are no marks, and only the revision reveals a rollback, unless another follower has raised
      * it. Marks are only compared within a term, because a later term may belong to a third cluster, which has no mark.
      */
-    boolean isRolledBack(VhostReplicationState passiveState) {
-        VhostReplicationState.ReplicationProgress lastSeen = passiveState.progress();
-        boolean isMarkMissing = passiveState.role() == VhostReplicationState.Role.PASSIVE
-                && pair.term() == passiveState.pair().term()
-                && !lineageOrNone().includes(passiveState.history());
+    boolean isRolledBack(VhostReplicationState passive) {
+        VhostReplicationState.Progress lastSeen = passive.progress();
+        boolean isMarkMissing = passive.role() == VhostReplicationState.Role.PASSIVE
+                && pair.term() == passive.pair().term()
+                && !lineageOrNone().includes(passive.history());
         return isMarkMissing
                 || epochBase < lastSeen.activeBase()
                 || (epochBase == lastSeen.activeBase()
@@ -85,27 +85,26 @@ record VhostSiteInfo(
                 && !formerActive.history().includes(lineageOrNone());
     }
 
-    VhostReplicationState.ReplicationProgress copiedUntil(long millis) {
-        return new VhostReplicationState.ReplicationProgress(millis, epochBase, metadataIndex, revision);
+    VhostReplicationState.Progress copiedUntil(long millis) {
+        return new VhostReplicationState.Progress(millis, epochBase, metadataIndex, revision);
     }
 
     /** The reason why the given vhost must not replicate from this site, or null if it may. */
     @Nullable
-    String incompatibilityReason(VhostReplicationState passiveState) {
-        String recoveryHint =
+    String incompatibilityReason(VhostReplicationState passive) {
+        String hint =
                 ". The copy here is kept: run 'standby promote' to use it, or 'standby follow --force' to replace it";
-        if (!pair.isSame(passiveState.pair())) {
-            return "the other cluster is not the one that this vhost was copied from, or has lost its data"
-                    + recoveryHint;
+        if (!pair.isSame(passive.pair())) {
+            return "the other cluster is not the one that this vhost was copied from, or has lost its data" + hint;
         } else if (role == VhostReplicationState.Role.PASSIVE) {
-            return hasHandedOverTo(passiveState)
+            return hasHandedOverTo(passive)
                     ? null
-                    : passiveState.pair().term() > pair.term()
+                    : passive.pair().term() > pair.term()
                             ? "the other cluster has not finished the switchover yet. If it cannot, run 'standby promote' there"
                             : "the other cluster is passive, too. Run 'standby promote' on one of them";
-        } else if (pair.term() < passiveState.pair().term() || isRolledBack(passiveState)) {
+        } else if (pair.term() < passive.pair().term() || isRolledBack(passive)) {
             return "the other cluster is older than the copy here, as after the restore of a backup or a forced start"
-                    + recoveryHint;
+                    + hint;
         }
         return null;
     }

@@ -68,20 +68,20 @@ final class AppendBuffer {
             if (chunk == null || !chunk.fits(size)) {
                 chunk = nextChunk(size);
             }
-            int offsetInChunk = chunk.usedBytes;
+            int offset = chunk.usedBytes;
             ByteBuffer target = chunk.bytes;
-            RecordFraming.putHeader(target, offsetInChunk, length, stream, type, metaBytes);
-            int next = offsetInChunk + RecordFraming.HEADER_BYTES;
+            RecordFraming.putHeader(target, offset, length, stream, type, metaBytes);
+            int next = offset + RecordFraming.HEADER_BYTES;
             target.put(next, head, head.position(), headBytes);
             next += headBytes;
             target.put(next, second);
             target.put(next + second.length, third);
-            chunk.usedBytes = offsetInChunk + size;
+            chunk.usedBytes = offset + size;
             end = chunk.end();
             recordCount++;
             // Not atomic, but only modified under the lock.
             pendingBytes = pendingBytes + size;
-            return chunk.position + offsetInChunk;
+            return chunk.position + offset;
         } finally {
             lock.unlock();
         }
@@ -184,14 +184,13 @@ final class AppendBuffer {
             if (chunk == null) {
                 return null;
             }
-            int offsetInChunk = (int) (position - chunk.position);
-            int remaining = chunk.usedBytes - offsetInChunk;
-            if (remaining < RecordFraming.HEADER_BYTES
-                    || !RecordFraming.isPlausible(chunk.bytes, offsetInChunk, remaining)) {
+            int offset = (int) (position - chunk.position);
+            int remaining = chunk.usedBytes - offset;
+            if (remaining < RecordFraming.HEADER_BYTES || !RecordFraming.isPlausible(chunk.bytes, offset, remaining)) {
                 return null;
             }
-            byte[] copy = new byte[RecordFraming.length(chunk.bytes, offsetInChunk)];
-            chunk.bytes.get(offsetInChunk, copy);
+            byte[] copy = new byte[RecordFraming.length(chunk.bytes, offset)];
+            chunk.bytes.get(offset, copy);
             return ByteBuffer.wrap(copy);
         } finally {
             lock.unlock();

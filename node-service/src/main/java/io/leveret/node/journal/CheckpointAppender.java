@@ -23,31 +23,31 @@ final class CheckpointAppender {
     private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
     /** Appends a checkpoint and returns its manifest entry. On failure, the partial checkpoint is rolled back. */
-    Checkpoint write(FileAppender target, long stream, long coveredEnd, long minStamp, CheckpointWriter state)
+    Checkpoint write(FileAppender out, long stream, long coveredEnd, long minStamp, CheckpointWriter state)
             throws IOException, FsyncFailedException {
-        long start = target.end();
+        long start = out.end();
         boolean isComplete = false;
         try {
-            long bytes = writeState(target, stream, state);
-            Checkpoint entry = new Checkpoint(coveredEnd, minStamp, start, target.end() - start, bytes);
-            entry.write(target, stream);
+            long bytes = writeState(out, stream, state);
+            Checkpoint entry = new Checkpoint(coveredEnd, minStamp, start, out.end() - start, bytes);
+            entry.write(out, stream);
             isComplete = true;
             return entry;
         } finally {
             if (!isComplete) {
-                target.rewindTo(start);
+                out.rewindTo(start);
             }
         }
     }
 
-    private long writeState(FileAppender target, long stream, CheckpointWriter state)
+    private long writeState(FileAppender out, long stream, CheckpointWriter state)
             throws IOException, FsyncFailedException {
         long[] bytes = new long[1];
         chunk.clear();
         try {
             state.write(source -> {
                 bytes[0] += source.remaining();
-                bufferState(source, target, stream);
+                bufferState(source, out, stream);
             });
         } catch (UncheckedDiskException e) {
             if (e.getCause() instanceof FsyncFailedException fsyncFailure) {
@@ -55,16 +55,16 @@ final class CheckpointAppender {
             }
             throw (IOException) e.getCause();
         }
-        appendChunk(target, stream);
+        appendChunk(out, stream);
         return bytes[0];
     }
 
-    private void bufferState(ByteBuffer source, FileAppender target, long stream) {
+    private void bufferState(ByteBuffer source, FileAppender out, long stream) {
         int end = source.limit();
         while (source.position() < end) {
             if (!chunk.hasRemaining()) {
                 try {
-                    appendChunk(target, stream);
+                    appendChunk(out, stream);
                 } catch (IOException | FsyncFailedException e) {
                     throw new UncheckedDiskException(e);
                 }
@@ -75,11 +75,11 @@ final class CheckpointAppender {
         }
     }
 
-    private void appendChunk(FileAppender target, long stream) throws IOException, FsyncFailedException {
+    private void appendChunk(FileAppender out, long stream) throws IOException, FsyncFailedException {
         if (chunk.position() > 0) {
-            target.add(stream, RecordFraming.STATE, 0, chunk.flip());
+            out.add(stream, RecordFraming.STATE, 0, chunk.flip());
             chunk.clear();
-            target.flushIfDue();
+            out.flushIfDue();
         }
     }
 }

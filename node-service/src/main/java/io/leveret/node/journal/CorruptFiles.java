@@ -21,7 +21,7 @@ final class CorruptFiles {
         file.renameTo(PREFIX + file.name());
         LOG.warn("keeping the corrupt journal file {} for inspection; the node no longer needs it", file.name());
         List<String> retained =
-                storage.list().stream().filter(each -> each.startsWith(PREFIX)).toList();
+                storage.list().stream().filter(name -> name.startsWith(PREFIX)).toList();
         for (String oldest : retained.subList(0, Math.max(0, retained.size() - MAX_RETAINED_FILES))) {
             storage.open(oldest).delete();
         }

@@ -16,7 +16,7 @@ final class DiskFullErrors {
         if (message == null) {
             return false;
         }
-        String lowerCaseMessage = message.toLowerCase(Locale.ROOT);
-        return lowerCaseMessage.contains("no space left") || lowerCaseMessage.contains("disk quota exceeded");
+        String lower = message.toLowerCase(Locale.ROOT);
+        return lower.contains("no space left") || lower.contains("disk quota exceeded");
     }
 }

@@ -50,7 +50,7 @@ public final class FileJournal implements Journal {
     private final @Nullable WriteLease lease;
 
     private final List<LongConsumer> durableListeners = new CopyOnWriteArrayList<>();
-    private final List<Runnable> congestionClearedListeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> congestionListeners = new CopyOnWriteArrayList<>();
 
     private @Nullable Worker writerThread;
     private @Nullable Worker readerThread;
@@ -95,24 +95,16 @@ public final class FileJournal implements Journal {
     }
 
     /** Opens the journal in a directory, creating the directory if necessary. Call {@link #recover} next. */
-    public static FileJournal open(Path directory, JournalSettings settings, NodeClock clock, FaultHandler faultHandler)
+    public static FileJournal open(Path dir, JournalSettings settings, NodeClock clock, FaultHandler faultHandler)
             throws IOException {
-        return open(new DiskStorage(directory, MAX_OPEN_FILES), settings, clock, faultHandler);
+        return open(new DiskStorage(dir, MAX_OPEN_FILES), settings, clock, faultHandler);
     }
 
     /** Opens a journal whose disk operations are all timed by the given stall detector. */
     public static FileJournal open(
-            Path directory,
-            JournalSettings settings,
-            NodeClock clock,
-            FaultHandler faultHandler,
-            DiskStallDetector stallDetector)
+            Path dir, JournalSettings settings, NodeClock clock, FaultHandler faultHandler, DiskStallDetector detector)
             throws IOException {
-        return open(
-                new TimedStorage(new DiskStorage(directory, MAX_OPEN_FILES), stallDetector),
-                settings,
-                clock,
-                faultHandler);
+        return open(new TimedStorage(new DiskStorage(dir, MAX_OPEN_FILES), detector), settings, clock, faultHandler);
     }
 
     /**
@@ -121,14 +113,14 @@ public final class FileJournal implements Journal {
      * completes.
      */
     public static FileJournal openLeased(
-            Path directory,
+            Path dir,
             JournalSettings settings,
             NodeClock clock,
             FaultHandler faultHandler,
-            DiskStallDetector stallDetector,
+            DiskStallDetector detector,
             WriteLease lease)
             throws IOException {
-        FileStorage files = new TimedStorage(new DiskStorage(directory, MAX_OPEN_FILES), stallDetector);
+        FileStorage files = new TimedStorage(new DiskStorage(dir, MAX_OPEN_FILES), detector);
         FileJournal journal =
                 new FileJournal(new LeasedStorage(files, lease), settings.inherited(), clock, faultHandler, lease);
         journal.isThreaded = true;
@@ -240,7 +232,7 @@ public final class FileJournal implements Journal {
             isCongested.set(true);
         } else if (isCongested.getAndSet(false)) {
             // The flag is cleared atomically, so a caller that saw congestion is always notified when it ends.
-            congestionClearedListeners.forEach(Runnable::run);
+            congestionListeners.forEach(Runnable::run);
         }
     }
 
@@ -384,7 +376,7 @@ public final class FileJournal implements Journal {
 
     @Override
     public void addCongestionClearedListener(Runnable listener) {
-        congestionClearedListeners.add(listener);
+        congestionListeners.add(listener);
     }
 
     @Override

@@ -48,30 +48,30 @@ final class FileWindow {
      * Returns the payload of the record at a position, or null if there is no intact record. The payload is valid until
      * the next call. The accessors below return the record's header fields.
      *
-     * @param readAheadBytes number of bytes to read if the record is not already buffered
+     * @param readAhead number of bytes to read if the record is not already buffered
      */
     @Nullable
-    ByteBuffer readRecord(LogFile source, long position, int readAheadBytes) throws IOException {
+    ByteBuffer readRecord(LogFile source, long position, int readAhead) throws IOException {
         long offset = Positions.offset(position);
-        return readRecord(source, position - offset, offset, readAheadBytes);
+        return readRecord(source, position - offset, offset, readAhead);
     }
 
     /** Like {@link #readRecord(LogFile, long, int)}, but also for offsets too large to be encoded in a position. */
     @Nullable
-    ByteBuffer readRecord(LogFile source, long base, long offset, int readAheadBytes) throws IOException {
+    ByteBuffer readRecord(LogFile source, long base, long offset, int readAhead) throws IOException {
         boolean wasBuffered = covers(source, offset);
-        ByteBuffer payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
+        ByteBuffer payload = tryReadRecord(source, base, offset, Math.max(readAhead, SINGLE_READ_BYTES));
         if (payload == null && wasBuffered) {
             // The buffered data may be stale, because the file may have grown or been reused.
             file = null;
-            payload = tryReadRecord(source, base, offset, Math.max(readAheadBytes, SINGLE_READ_BYTES));
+            payload = tryReadRecord(source, base, offset, Math.max(readAhead, SINGLE_READ_BYTES));
         }
         return payload;
     }
 
-    private @Nullable ByteBuffer tryReadRecord(LogFile source, long base, long offset, int readAheadBytes)
+    private @Nullable ByteBuffer tryReadRecord(LogFile source, long base, long offset, int readAhead)
             throws IOException {
-        if (!load(source, offset, RecordFraming.HEADER_BYTES, readAheadBytes)) {
+        if (!load(source, offset, RecordFraming.HEADER_BYTES, readAhead)) {
             return null;
         }
         if (!verifyHeader(base + offset, Journal.MAX_PAYLOAD_BYTES + (long) RecordFraming.HEADER_BYTES)) {
@@ -82,7 +82,7 @@ final class FileWindow {
         if (recordStart + length > filledBytes && offset + length > source.size()) {
             return null;
         }
-        if (!load(source, offset, length, Math.max(readAheadBytes, length))) {
+        if (!load(source, offset, length, Math.max(readAhead, length))) {
             return null;
         }
         return isIntact(recordStart, base + offset) ? RecordFraming.payload(buffer, recordStart) : null;
@@ -142,16 +142,16 @@ final class FileWindow {
 
     /** The offset of the first intact record of this type and length between two offsets, or -1. */
     long find(LogFile source, long base, long offset, long end, int type, int length) throws IOException {
-        long candidate = offset + 7 & ~7L;
-        while (candidate + length <= end && load(source, candidate, length, BYTES)) {
-            long lastCandidate = Math.min(end, bufferOffset + filledBytes) - length;
-            for (; candidate <= lastCandidate; candidate += 8) {
-                int index = (int) (candidate - bufferOffset);
+        long pos = offset + 7 & ~7L;
+        while (pos + length <= end && load(source, pos, length, BYTES)) {
+            long last = Math.min(end, bufferOffset + filledBytes) - length;
+            for (; pos <= last; pos += 8) {
+                int index = (int) (pos - bufferOffset);
                 if (buffer.getInt(index) == length
                         && RecordFraming.type(buffer, index) == type
-                        && isIntact(index, base + candidate)) {
+                        && isIntact(index, base + pos)) {
                     recordStart = index;
-                    return candidate;
+                    return pos;
                 }
             }
         }
@@ -204,10 +204,10 @@ final class FileWindow {
         }
     }
 
-    private boolean load(LogFile source, long offset, int bytes, int readAheadBytes) throws IOException {
+    private boolean load(LogFile source, long offset, int bytes, int readAhead) throws IOException {
         buffer.clear();
         if (!isSameFile(source) || offset < bufferOffset || offset + bytes > bufferOffset + filledBytes) {
-            int readBytes = Math.max(bytes, Math.min(readAheadBytes, BYTES));
+            int readBytes = Math.max(bytes, Math.min(readAhead, BYTES));
             if (readBytes > buffer.capacity() || (buffer.capacity() > BYTES && readBytes <= BYTES)) {
                 warnIfLarge(readBytes);
                 reset(); // so that two large buffers are never alive together

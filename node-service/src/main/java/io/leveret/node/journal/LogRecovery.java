@@ -75,7 +75,7 @@ final class LogRecovery {
      * @param reclaimedThrough files up to this sequence number are no longer needed
      */
     void findFiles(long reclaimedThrough) throws IOException {
-        TreeMap<Long, ScannedFile> filesBySequence = new TreeMap<>(Collections.reverseOrder());
+        TreeMap<Long, ScannedFile> newestFirst = new TreeMap<>(Collections.reverseOrder());
         for (String name : storage.list()) {
             long sequence = parseSequence(name);
             maxSequence = Math.max(maxSequence, sequence);
@@ -84,13 +84,12 @@ final class LogRecovery {
             }
             LogFile file = storage.open(name);
             if (name.equals(WalFile.name(sequence)) && sequence > reclaimedThrough) {
-                filesBySequence.put(
-                        sequence, new ScannedFile(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
+                newestFirst.put(sequence, new ScannedFile(sequence, file, LogFileHeader.read(file, LogFileHeader.LOG)));
             } else {
                 unusedFiles.add(file);
             }
         }
-        chain = buildChain(filesBySequence, reclaimedThrough);
+        chain = buildChain(newestFirst, reclaimedThrough);
         findDurablePosition();
         end = Positions.inLog(reclaimedThrough, LogFileHeader.BYTES);
     }
@@ -170,13 +169,12 @@ final class LogRecovery {
     private void findDurablePosition() throws IOException {
         for (int i = chain.size() - 1; i >= 0 && durable == 0; i--) {
             ScannedFile scanned = chain.get(i);
-            long markOffset = 0;
-            while (markOffset >= 0) {
-                markOffset =
-                        window.findMark(scanned.file, scanned.base, markOffset, Math.min(scanned.end, scanned.maxSize));
-                if (markOffset >= 0) {
+            long mark = 0;
+            while (mark >= 0) {
+                mark = window.findMark(scanned.file, scanned.base, mark, Math.min(scanned.end, scanned.maxSize));
+                if (mark >= 0) {
                     durable = Math.max(durable, window.markDurablePosition());
-                    markOffset += RecordFraming.MARK_BYTES;
+                    mark += RecordFraming.MARK_BYTES;
                 }
             }
             LogFileHeader header = scanned.header;
@@ -237,8 +235,8 @@ final class LogRecovery {
 
     private void truncateTail(ScannedFile scanned, int offset) throws IOException {
         isTruncated = true;
-        long markOffset = window.findMark(scanned.file, scanned.base, offset, Math.min(scanned.end, scanned.maxSize));
-        truncatedBytes = markOffset < 0 ? 0 : markOffset - offset;
+        long mark = window.findMark(scanned.file, scanned.base, offset, Math.min(scanned.end, scanned.maxSize));
+        truncatedBytes = mark < 0 ? 0 : mark - offset;
     }
 
     /**

@@ -303,8 +303,9 @@ final class Manifest {
 
     /** Reads the newest manifest. */
     void read() throws IOException {
-        List<String> names =
-                storage.list().stream().filter(each -> each.startsWith(PREFIX)).toList();
+        List<String> names = storage.list().stream()
+                .filter(fileName -> fileName.startsWith(PREFIX))
+                .toList();
         String newest = null;
         for (String name : names) {
             if (name.endsWith(TEMPORARY_SUFFIX)) {

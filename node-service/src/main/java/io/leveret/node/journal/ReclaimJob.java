@@ -75,7 +75,7 @@ final class ReclaimJob {
     private final Manifest manifest;
     private final FileWindow window;
     private final ConcurrentLinkedQueue<OwnerResponse> responses = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Long> acknowledgedStreams = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Long> ackedStreams = new ConcurrentLinkedQueue<>();
     private final Set<Long> outstanding = new HashSet<>();
     /** The log position that each checkpoint written by this job extends to, by stream. */
     private final Map<Long, Long> checkpointEnds = new HashMap<>();
@@ -130,8 +130,8 @@ final class ReclaimJob {
             Manifest manifest,
             FileWindow window) {
         long[] streams = Arrays.stream(file.streams.streams())
-                .filter(each ->
-                        file.streams.lastPosition(each) > context.drops().getOrDefault(each, 0L))
+                .filter(stream ->
+                        file.streams.lastPosition(stream) > context.drops().getOrDefault(stream, 0L))
                 .toArray();
         return new ReclaimJob(
                 file, null, file.start(), file.end, file.file, streams, handler, context, segments, manifest, window);
@@ -145,10 +145,10 @@ final class ReclaimJob {
             Manifest manifest,
             FileWindow window) {
         long[] streams = Arrays.stream(segment.streams())
-                .filter(each -> {
-                    Checkpoint checkpoint = manifest.checkpoint(each);
+                .filter(stream -> {
+                    Checkpoint checkpoint = manifest.checkpoint(stream);
                     return checkpoint != null
-                            && checkpoint.coveredEnd() > context.drops().getOrDefault(each, 0L);
+                            && checkpoint.coveredEnd() > context.drops().getOrDefault(stream, 0L);
                 })
                 .toArray();
         return new ReclaimJob(
@@ -306,11 +306,11 @@ final class ReclaimJob {
 
     /** Whether the log is durable up to all the checkpoints and drops that the manifest will refer to. */
     boolean isLogDurable() {
-        long requiredPosition = maxCheckpointEnd;
+        long required = maxCheckpointEnd;
         for (long position : context.drops().values()) {
-            requiredPosition = Math.max(requiredPosition, position + 1);
+            required = Math.max(required, position + 1);
         }
-        return context.durable() >= requiredPosition;
+        return context.durable() >= required;
     }
 
     /** Adds the drops to the manifest's batch. */
@@ -340,7 +340,7 @@ final class ReclaimJob {
 
     /** Sends the new positions to the owners. Returns true once all owners have switched to them. */
     boolean notifyOwners() {
-        for (Long stream = acknowledgedStreams.poll(); stream != null; stream = acknowledgedStreams.poll()) {
+        for (Long stream = ackedStreams.poll(); stream != null; stream = ackedStreams.poll()) {
             outstanding.remove(stream);
         }
         // Send a stream its next batch only after it has acknowledged the previous one.
@@ -353,7 +353,7 @@ final class ReclaimJob {
                 AtomicBoolean isDone = new AtomicBoolean();
                 handler.onRecordsMoved(next.stream, next.from, next.to, () -> {
                     if (isDone.compareAndSet(false, true)) {
-                        acknowledgedStreams.add(next.stream);
+                        ackedStreams.add(next.stream);
                         context.wakeUp();
                     }
                 });

@@ -25,7 +25,7 @@ final class SegmentStore {
     private final boolean isInherited;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     /** Segments with copies that the manifest does not contain yet. */
-    private final List<Segment> uncommittedSegments = new ArrayList<>();
+    private final List<Segment> uncommitted = new ArrayList<>();
 
     private final List<Segment.Run> runs = new ArrayList<>();
     private final ByteBuffer entries = ByteBuffer.allocate(MAX_ENTRIES * (ENTRY_BYTES + Journal.MAX_META_BYTES));
@@ -100,10 +100,10 @@ final class SegmentStore {
             segment = create();
             current = segment;
         }
-        if (!uncommittedSegments.contains(segment)) {
+        if (!uncommitted.contains(segment)) {
             ByteBuffer mark = ByteBuffer.allocate(Long.BYTES).putLong(0, stamp);
             segment.data.add(0, RecordFraming.MARK, 0, mark);
-            uncommittedSegments.add(segment);
+            uncommitted.add(segment);
         }
         return segment;
     }
@@ -147,16 +147,16 @@ final class SegmentStore {
             endRun(last);
             publishRuns(last);
         }
-        for (Segment segment : uncommittedSegments) {
+        for (Segment segment : uncommitted) {
             segment.data.force();
             segment.index.force();
         }
-        return List.copyOf(uncommittedSegments);
+        return List.copyOf(uncommitted);
     }
 
     /** Called after the manifest has committed the copies. Starts a new batch. */
     void onCommitted() {
-        uncommittedSegments.clear();
+        uncommitted.clear();
     }
 
     // ---- thread-safe methods

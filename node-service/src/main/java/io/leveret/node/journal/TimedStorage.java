@@ -25,8 +25,8 @@ final class TimedStorage implements FileStorage {
         void run() throws IOException;
     }
 
-    private <T, E extends Exception> T timed(String operationName, String file, Call<T, E> call) throws E {
-        DiskStallDetector.Operation operation = stallDetector.startOperation(operationName, file);
+    private <T, E extends Exception> T timed(String label, String file, Call<T, E> call) throws E {
+        DiskStallDetector.Operation operation = stallDetector.startOperation(label, file);
         try {
             return call.run();
         } finally {
@@ -66,8 +66,8 @@ final class TimedStorage implements FileStorage {
             this.file = file;
         }
 
-        private void runTimed(String operationName, Action action) throws IOException {
-            DiskStallDetector.Operation operation = stallDetector.startOperation(operationName, file.name());
+        private void runTimed(String label, Action action) throws IOException {
+            DiskStallDetector.Operation operation = stallDetector.startOperation(label, file.name());
             try {
                 action.run();
             } finally {

@@ -50,7 +50,7 @@ public final class V1JournalConverter {
         try (FileStorage source = new DiskStorage(from, 1);
                 FileStorage target = new DiskStorage(to, 1)) {
             List<String> names = source.list();
-            int convertedCount = 0;
+            int converted = 0;
             for (String name : names) {
                 if (JournalVersions.magic(name) != 0) {
                     convert(source.open(name), target.open(name));
@@ -58,8 +58,8 @@ public final class V1JournalConverter {
                     // Recreate it empty: its name prevents the sequence number from being reused.
                     target.open(name);
                 }
-                if (++convertedCount % PROGRESS_LOG_INTERVAL == 0) {
-                    LOG.info("converted {} of {} files of the journal", convertedCount, names.size());
+                if (++converted % PROGRESS_LOG_INTERVAL == 0) {
+                    LOG.info("converted {} of {} files of the journal", converted, names.size());
                 }
             }
             target.syncDirectory();

@@ -197,7 +197,7 @@ final class WriteAheadLog {
      * Starts a new file. The header is fsynced before any record is written, so records after an unreadable header
      * prove that the header is corrupt, not torn.
      */
-    private WalFile startFile(long sequence, long previousEnd, long durablePosition)
+    private WalFile startFile(long sequence, long previousEnd, long durableEnd)
             throws IOException, FsyncFailedException {
         Positions.checkFileNumber(sequence);
         LogFile next = nextFile;
@@ -210,7 +210,7 @@ final class WriteAheadLog {
             next.renameTo(WalFile.name(sequence));
         }
         storage.syncDirectory();
-        new LogFileHeader(LogFileHeader.LOG, sequence, previousEnd, durablePosition).write(next);
+        new LogFileHeader(LogFileHeader.LOG, sequence, previousEnd, durableEnd).write(next);
         force(next);
         WalFile file = new WalFile(sequence, next, new StreamTable());
         files.put(sequence, file);

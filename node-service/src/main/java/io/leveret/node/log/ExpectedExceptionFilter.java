@@ -40,13 +40,13 @@ final class ExpectedExceptionFilter extends TurboFilter {
             Logger logger,
             Level level,
             @Nullable String format,
-            Object @Nullable [] arguments,
+            Object @Nullable [] args,
             @Nullable Throwable thrown) {
-        Object lastArgument = arguments == null || arguments.length == 0 ? thrown : arguments[arguments.length - 1];
-        boolean isHidden = lastArgument instanceof Throwable failure
+        Object lastArg = args == null || args.length == 0 ? thrown : args[args.length - 1];
+        boolean isHidden = lastArg instanceof Throwable failure
                 && EXPECTED_FAILURES.stream()
-                        .anyMatch(each -> logger.getName().startsWith(each.loggerPrefix)
-                                && failure.toString().contains(each.exception))
+                        .anyMatch(expected -> logger.getName().startsWith(expected.loggerPrefix)
+                                && failure.toString().contains(expected.exception))
                 && !logger.getLoggerContext().getLogger(Logger.ROOT_LOGGER_NAME).isDebugEnabled();
         return isHidden ? FilterReply.DENY : FilterReply.NEUTRAL;
     }

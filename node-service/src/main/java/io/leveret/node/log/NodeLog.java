@@ -28,10 +28,9 @@ public final class NodeLog {
                     + " --- [%15.15t] %-40.40logger{39} : %replace(%m){'[\\p{Cc}\\p{Zl}\\p{Zp}]+','?'}%n"
                     + "%replace(%ex){'[\\p{Cc}\\p{Zl}\\p{Zp}&&[^\\n\\t]]|\\n(?!\\t|Caused by: |\\z)','?'}";
 
-    private static final List<String> WARN_LEVEL_LOGGERS =
-            List.of("org.apache", "org.springframework", "com.hazelcast");
+    private static final List<String> WARN_LOGGERS = List.of("org.apache", "org.springframework", "com.hazelcast");
 
-    private static final List<String> ERROR_LEVEL_LOGGERS = List.of(
+    private static final List<String> ERROR_LOGGERS = List.of(
             // These log verbosely and repeatedly that a peer is down, which the node already reports in one line.
             "org.apache.ratis.grpc.server.GrpcLogAppender",
             "org.apache.ratis.grpc.server.GrpcClientProtocolService",
@@ -85,8 +84,8 @@ public final class NodeLog {
             return false;
         }
         root().setLevel(level);
-        WARN_LEVEL_LOGGERS.forEach(each -> logger(each).setLevel(stricter(level, Level.WARN)));
-        ERROR_LEVEL_LOGGERS.forEach(each -> logger(each).setLevel(stricter(level, Level.ERROR)));
+        WARN_LOGGERS.forEach(loggerName -> logger(loggerName).setLevel(stricter(level, Level.WARN)));
+        ERROR_LOGGERS.forEach(loggerName -> logger(loggerName).setLevel(stricter(level, Level.ERROR)));
         return true;
     }
 
@@ -118,7 +117,7 @@ public final class NodeLog {
         ThresholdFilter errorFilter = new ThresholdFilter();
         errorFilter.setLevel("error");
         errorFilter.start();
-        root().iteratorForAppenders().forEachRemaining(each -> each.addFilter(errorFilter));
+        root().iteratorForAppenders().forEachRemaining(appender -> appender.addFilter(errorFilter));
         return () -> root().iteratorForAppenders().forEachRemaining(Appender::clearAllFilters);
     }
 

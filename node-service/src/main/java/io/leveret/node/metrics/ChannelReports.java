@@ -75,15 +75,15 @@ final class ChannelReports {
             rates.recordMessageCounter(counts, id, Counter.RETURN_UNROUTABLE, counters.returnedUnroutable());
             rates.recordMessageCounter(counts, id, Counter.DROP_UNROUTABLE, counters.droppedUnroutable());
         }
-        long totalDelivered = counters.delivered() + counters.deliveredNoAck() + counters.gets() + counters.getsNoAck();
-        if (totalDelivered + counters.emptyGets() > 0) {
+        long total = counters.delivered() + counters.deliveredNoAck() + counters.gets() + counters.getsNoAck();
+        if (total + counters.emptyGets() > 0) {
             rates.recordMessageCounter(counts, id, Counter.ACK, counters.acked());
             rates.recordMessageCounter(counts, id, Counter.DELIVER, counters.delivered());
             rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, counters.deliveredNoAck());
             rates.recordMessageCounter(counts, id, Counter.GET, counters.gets());
             rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, counters.getsNoAck());
             rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, counters.emptyGets());
-            rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, totalDelivered);
+            rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, total);
             rates.recordMessageCounter(counts, id, Counter.REDELIVER, counters.redelivered());
         }
         return new MessageStats(counts);
@@ -130,38 +130,33 @@ final class ChannelReports {
                         .filter(publishes -> publishes.queue().equals(queue.value()))
                         .forEach(publishes -> incoming.add(incoming(channel, publishes)));
                 channel.deliveries().stream()
-                        .filter(each -> each.queue().equals(queue.value()))
-                        .forEach(each -> deliveries.add(deliveries(channel, each)));
+                        .filter(stats -> stats.queue().equals(queue.value()))
+                        .forEach(stats -> deliveries.add(deliveries(channel, stats)));
             }
         }
         return new QueueTraffic(incoming, deliveries);
     }
 
-    private ChannelView.Publishing incoming(
-            ChannelStatistics channel, ChannelStatistics.QueuePublishes queuePublishes) {
+    private ChannelView.Publishing incoming(ChannelStatistics channel, ChannelStatistics.QueuePublishes publishes) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = channel.name() + " by " + queuePublishes.exchange() + " to " + queuePublishes.queue();
-        rates.recordMessageCounter(counts, id, Counter.PUBLISH, queuePublishes.count());
+        String id = channel.name() + " by " + publishes.exchange() + " to " + publishes.queue();
+        rates.recordMessageCounter(counts, id, Counter.PUBLISH, publishes.count());
         return new ChannelView.Publishing(
-                new ChannelView.ExchangeReference(queuePublishes.exchange(), channel.vhost()),
-                new MessageStats(counts));
+                new ChannelView.ExchangeReference(publishes.exchange(), channel.vhost()), new MessageStats(counts));
     }
 
-    private QueueTraffic.Deliveries deliveries(ChannelStatistics channel, ChannelStatistics.Deliveries deliveryCounts) {
+    private QueueTraffic.Deliveries deliveries(ChannelStatistics channel, ChannelStatistics.Deliveries stats) {
         Map<Counter, Count> counts = new EnumMap<>(Counter.class);
-        String id = channel.name() + " from " + deliveryCounts.queue();
-        long totalDelivered = deliveryCounts.delivered()
-                + deliveryCounts.deliveredNoAck()
-                + deliveryCounts.gets()
-                + deliveryCounts.getsNoAck();
-        rates.recordMessageCounter(counts, id, Counter.ACK, deliveryCounts.acked());
-        rates.recordMessageCounter(counts, id, Counter.DELIVER, deliveryCounts.delivered());
-        rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, deliveryCounts.deliveredNoAck());
-        rates.recordMessageCounter(counts, id, Counter.GET, deliveryCounts.gets());
-        rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, deliveryCounts.getsNoAck());
-        rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, deliveryCounts.emptyGets());
-        rates.recordMessageCounter(counts, id, Counter.REDELIVER, deliveryCounts.redelivered());
-        rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, totalDelivered);
+        String id = channel.name() + " from " + stats.queue();
+        long total = stats.delivered() + stats.deliveredNoAck() + stats.gets() + stats.getsNoAck();
+        rates.recordMessageCounter(counts, id, Counter.ACK, stats.acked());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER, stats.delivered());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER_NO_ACK, stats.deliveredNoAck());
+        rates.recordMessageCounter(counts, id, Counter.GET, stats.gets());
+        rates.recordMessageCounter(counts, id, Counter.GET_NO_ACK, stats.getsNoAck());
+        rates.recordMessageCounter(counts, id, Counter.GET_EMPTY, stats.emptyGets());
+        rates.recordMessageCounter(counts, id, Counter.REDELIVER, stats.redelivered());
+        rates.recordMessageCounter(counts, id, Counter.DELIVER_GET, total);
         return new QueueTraffic.Deliveries(channelReference(channel), new MessageStats(counts));
     }
 }

@@ -18,34 +18,34 @@ public final class MetricHistory {
     static final String EXCHANGES = "exchanges";
 
     /** Metrics whose first samples are closer than this count as first sampled at the same time. */
-    private static final long SAME_SAMPLE_TOLERANCE_MILLIS = 1_000;
+    private static final long TOLERANCE_MILLIS = 1_000;
 
-    private final MetricSampleStore sampleStore;
+    private final MetricSampleStore store;
     private final String objectId;
     private final long now;
     private final long stepMillis;
     private final int stepCount;
     /** Message counters are only recorded once non-zero. This metric shows how long they were 0 before. */
-    private final MetricSampleStore.@Nullable Sample referenceSample;
+    private final MetricSampleStore.@Nullable Sample baseline;
 
-    MetricHistory(MetricSampleStore sampleStore, MetricHistoryView.Kind kind, String objectId, Window window) {
-        this.sampleStore = sampleStore;
+    MetricHistory(MetricSampleStore store, MetricHistoryView.Kind kind, String objectId, Window window) {
+        this.store = store;
         this.objectId = objectId;
-        this.now = sampleStore.nowMillis();
+        this.now = store.nowMillis();
         this.stepMillis = TimeUnit.SECONDS.toMillis(window.everySeconds());
         this.stepCount = window.ageSeconds() / window.everySeconds();
         MetricSampleStore.Sample candidate = kind == MetricHistoryView.Kind.EXCHANGE
-                ? sampleStore.latest(EXCHANGES, EXCHANGES)
-                : sampleStore.latest(objectId, UNACKED);
-        this.referenceSample = candidate != null
-                        && sampleStore.isCompleteSince(Math.max(candidate.firstMillis(), now - stepCount * stepMillis))
+                ? store.latest(EXCHANGES, EXCHANGES)
+                : store.latest(objectId, UNACKED);
+        this.baseline = candidate != null
+                        && store.isCompleteSince(Math.max(candidate.firstMillis(), now - stepCount * stepMillis))
                 ? candidate
                 : null;
     }
 
     /** Returns a gauge's value at the end of each step. */
     public List<@Nullable Double> gaugeValues(String metric) {
-        MetricSampleStore.Sample sample = sampleStore.latest(objectId, metric);
+        MetricSampleStore.Sample sample = store.latest(objectId, metric);
         if (sample == null) {
             return emptySteps();
         }
@@ -58,16 +58,15 @@ public final class MetricHistory {
 
     /** Returns a counter's rate per second in each step. */
     public List<@Nullable Double> rates(String counter) {
-        MetricSampleStore.Sample sample = sampleStore.latest(objectId, counter);
+        MetricSampleStore.Sample sample = store.latest(objectId, counter);
         if (sample == null) {
-            return referenceSample == null
+            return baseline == null
                     ? emptySteps()
-                    : mapSteps(referenceSample.firstMillis(), referenceSample.lastMillis(), (from, to) -> 0);
+                    : mapSteps(baseline.firstMillis(), baseline.lastMillis(), (from, to) -> 0);
         }
         long first = sample.firstMillis();
-        long since = referenceSample != null && referenceSample.firstMillis() < first - SAME_SAMPLE_TOLERANCE_MILLIS
-                ? referenceSample.firstMillis()
-                : first;
+        long since =
+                baseline != null && baseline.firstMillis() < first - TOLERANCE_MILLIS ? baseline.firstMillis() : first;
         return sample.readHistory(series -> {
             series.markWatched(now);
             return mapSteps(Math.max(since, series.retainedSince()), sample.lastMillis(), (from, to) -> {

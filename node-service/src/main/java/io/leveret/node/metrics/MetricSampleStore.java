@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * seconds apart are ignored, so that concurrent clients do not distort each other's rates. Thread-safe.
  */
 final class MetricSampleStore {
-    private static final long MIN_SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** The weight of a new sample in the exponential moving average. */
     private static final double SMOOTHING_FACTOR = 0.3;
 
@@ -25,7 +25,7 @@ final class MetricSampleStore {
     /** Total capacity of all series, in data points. Takes about 24 MB, including the reserve for watched series. */
     private static final int MAX_POINTS = 1_400_000;
     /** Additional capacity reserved for series that are being viewed in a chart. */
-    private static final int WATCHED_RESERVE_POINTS = 100_000;
+    private static final int RESERVED_POINTS = 100_000;
 
     private final NodeClock clock;
     private final int maxMetrics;
@@ -35,7 +35,7 @@ final class MetricSampleStore {
     private final AtomicLong allocatedPoints = new AtomicLong();
     /** Time of the last sweep for expired metrics. Each sweep scans the whole map. */
     private final AtomicLong lastSweep;
-    /** When a metric was last rejected because the store was full, in {@link #toRelativeMillis}; -1 if never. */
+    /** When a metric was last rejected because the store was full, in {@link #toMillis}; -1 if never. */
     private volatile long lastRejectionMillis = -1;
 
     MetricSampleStore(NodeClock clock) {
@@ -78,15 +78,15 @@ final class MetricSampleStore {
         }
 
         long valueAgo(long nanos) {
-            return readHistory(existingSeries -> existingSeries.valueAt(toRelativeMillis(clock.nanoTime() - nanos)));
+            return readHistory(history -> history.valueAt(toMillis(clock.nanoTime() - nanos)));
         }
 
         long firstMillis() {
-            return toRelativeMillis(firstNanos);
+            return toMillis(firstNanos);
         }
 
         long lastMillis() {
-            return toRelativeMillis(timestampNanos);
+            return toMillis(timestampNanos);
         }
 
         /** Applies a function to the history while holding its lock. */
@@ -101,7 +101,7 @@ final class MetricSampleStore {
 
         private Sample next(long now, long newValue, boolean isCounter) {
             long elapsedNanos = now - timestampNanos;
-            if (elapsedNanos < MIN_SAMPLE_INTERVAL_NANOS) {
+            if (elapsedNanos < MIN_INTERVAL_NANOS) {
                 return this;
             }
             double seconds = elapsedNanos / (double) TimeUnit.SECONDS.toNanos(1);
@@ -111,16 +111,16 @@ final class MetricSampleStore {
                     now,
                     newValue,
                     Math.round(delta / seconds * 10) / 10.0,
-                    appendToSeries(series, value, timestampNanos, now, newValue));
+                    append(series, value, timestampNanos, now, newValue));
         }
     }
 
-    private long toRelativeMillis(long nanos) {
+    private long toMillis(long nanos) {
         return TimeUnit.NANOSECONDS.toMillis(nanos - startNanos);
     }
 
     long nowMillis() {
-        return toRelativeMillis(clock.nanoTime());
+        return toMillis(clock.nanoTime());
     }
 
     /** The latest sample of a metric, or null if it is not tracked. */
@@ -137,41 +137,34 @@ final class MetricSampleStore {
     /** Chooses how a full series makes room. When memory is short, watched series take priority. */
     private Series.GrowthPolicy growthPolicy(boolean isWatched) {
         long excess = allocatedPoints.get() - MAX_POINTS;
-        if (excess < (isWatched ? WATCHED_RESERVE_POINTS : 0)) {
+        if (excess < (isWatched ? RESERVED_POINTS : 0)) {
             return Series.GrowthPolicy.GROW;
         }
-        return !isWatched && excess > WATCHED_RESERVE_POINTS / 2
-                ? Series.GrowthPolicy.SHRINK
-                : Series.GrowthPolicy.KEEP;
+        return !isWatched && excess > RESERVED_POINTS / 2 ? Series.GrowthPolicy.SHRINK : Series.GrowthPolicy.KEEP;
     }
 
     /** Appends a value, and returns the series. The series is only created once the value changes. */
-    private @Nullable Series appendToSeries(
-            @Nullable Series existingSeries, long previousValue, long previousSampleNanos, long now, long value) {
-        if (existingSeries == null && value == previousValue) {
+    private @Nullable Series append(@Nullable Series existing, long lastValue, long lastNanos, long now, long value) {
+        if (existing == null && value == lastValue) {
             return null;
         }
-        Series series = existingSeries == null ? new Series(previousValue) : existingSeries;
+        Series series = existing == null ? new Series(lastValue) : existing;
         synchronized (series) {
-            int previousCapacity = series.capacity();
-            series.add(
-                    toRelativeMillis(previousSampleNanos),
-                    toRelativeMillis(now),
-                    value,
-                    growthPolicy(series.isWatched(toRelativeMillis(now))));
-            allocatedPoints.addAndGet(series.capacity() - previousCapacity);
+            int oldCapacity = series.capacity();
+            series.add(toMillis(lastNanos), toMillis(now), value, growthPolicy(series.isWatched(toMillis(now))));
+            allocatedPoints.addAndGet(series.capacity() - oldCapacity);
         }
         return series;
     }
 
     /** Records a metric's value. A counter's history starts at 0, and a gauge's at its first value. */
-    Sample read(String objectId, String metric, long value, boolean isCounter) {
+    Sample recordValue(String objectId, String metric, long value, boolean isCounter) {
         long now = clock.nanoTime();
         return upsert(
                 objectId,
                 metric,
                 () -> new Sample(now, value, 0.0, null),
-                first -> isCounter ? new Sample(now, value, 0.0, appendToSeries(null, 0, now, now, value)) : first,
+                first -> isCounter ? new Sample(now, value, 0.0, append(null, 0, now, now, value)) : first,
                 last -> last.next(now, value, isCounter));
     }
 
@@ -180,9 +173,7 @@ final class MetricSampleStore {
         long now = clock.nanoTime();
         return upsert(objectId, metric, () -> new Sample(now, value, value, null), first -> first, last -> {
                     double mean = last.perSecond + SMOOTHING_FACTOR * (value - last.perSecond);
-                    return now - last.timestampNanos < MIN_SAMPLE_INTERVAL_NANOS
-                            ? last
-                            : new Sample(now, value, mean, null);
+                    return now - last.timestampNanos < MIN_INTERVAL_NANOS ? last : new Sample(now, value, mean, null);
                 })
                 .perSecond;
     }
@@ -203,14 +194,14 @@ final class MetricSampleStore {
         Key key = new Key(objectId, metric);
         sweep(SWEEP_INTERVAL_NANOS);
         if (samples.mappingCount() >= maxMetrics && !samples.containsKey(key)) {
-            sweep(MIN_SAMPLE_INTERVAL_NANOS);
+            sweep(MIN_INTERVAL_NANOS);
             if (samples.mappingCount() >= maxMetrics) {
                 lastRejectionMillis = nowMillis();
                 return factory.get();
             }
         }
         return samples.compute(
-                key, (ignoredKey, last) -> last == null ? initializer.apply(factory.get()) : updater.apply(last));
+                key, (unused, last) -> last == null ? initializer.apply(factory.get()) : updater.apply(last));
     }
 
     private void sweep(long intervalNanos) {
@@ -230,7 +221,7 @@ final class MetricSampleStore {
     /** Resets each history to its last value, because restarting counters at 0 would show a spike. */
     void resetHistory() {
         for (Key key : samples.keySet()) {
-            samples.computeIfPresent(key, (ignoredKey, last) -> {
+            samples.computeIfPresent(key, (unused, last) -> {
                 releaseSeries(last);
                 return new Sample(last.timestampNanos, last.value, 0.0, null);
             });

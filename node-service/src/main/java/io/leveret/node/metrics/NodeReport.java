@@ -52,7 +52,7 @@ public record NodeReport(
     }
 
     /** Returns a copy with a summary of the node's set-aside messages. */
-    public NodeReport with(@Nullable SetAsideSummary summary) {
+    public NodeReport withSetAside(@Nullable SetAsideSummary summary) {
         return with(queues, faults, summary, links);
     }
 

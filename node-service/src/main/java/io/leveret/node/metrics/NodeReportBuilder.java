@@ -34,7 +34,7 @@ final class NodeReportBuilder {
     private final QueueDirectory queues;
     private final BooleanSupplier isPaused;
     private final Rates rates;
-    private final ProcessStatistics processStatistics;
+    private final ProcessStatistics process;
     private final QueueChurn queueChurn;
     private final QueueReports queueReports;
     private final ChannelReports channelReports;
@@ -57,7 +57,7 @@ final class NodeReportBuilder {
         this.queueReports = new QueueReports(rates);
         this.channelReports = new ChannelReports(nodeInfo.node(), rates);
         this.exchangeReports = new ExchangeReports(connections, rates);
-        this.processStatistics = new ProcessStatistics(nodeInfo, clock, rates);
+        this.process = new ProcessStatistics(nodeInfo, clock, rates);
     }
 
     /**
@@ -73,16 +73,15 @@ final class NodeReportBuilder {
             Set<String> ownerIds,
             @Nullable QueueName trafficQueue) {
         CompletionStage<@Nullable List<QueueReport>> queueReports =
-                sections.contains(Part.QUEUES) ? queueReports(ledQueues) : completedWithNull();
-        CompletionStage<@Nullable List<ConnectionStatistics>> openConnections = sections.contains(Part.CONNECTIONS)
-                ? connections.connections().thenApply(list -> list)
-                : completedWithNull();
+                sections.contains(Part.QUEUES) ? queueReports(ledQueues) : nullStage();
+        CompletionStage<@Nullable List<ConnectionStatistics>> openConnections =
+                sections.contains(Part.CONNECTIONS) ? connections.connections().thenApply(list -> list) : nullStage();
         CompletionStage<@Nullable List<ChannelStatistics>> channels =
                 sections.contains(Part.CHANNELS) || sections.contains(Part.EXCHANGES)
                         ? connections.channels().thenApply(list -> list)
-                        : completedWithNull();
+                        : nullStage();
         return queueReports
-                .thenCombine(openConnections, PartialReport::new)
+                .thenCombine(openConnections, Partial::new)
                 .thenCombine(
                         channels,
                         (partial, list) -> new NodeReport(
@@ -97,21 +96,21 @@ final class NodeReportBuilder {
                                 list == null || !sections.contains(Part.CHANNELS)
                                         ? null
                                         : list.stream()
-                                                .map(statistics -> channelReports.toView(
-                                                        statistics, sections.contains(Part.DETAILS)))
+                                                .map(stats ->
+                                                        channelReports.toView(stats, sections.contains(Part.DETAILS)))
                                                 .toList(),
                                 list == null || !sections.contains(Part.CHANNELS)
                                         ? null
                                         : list.stream()
-                                                .flatMap(statistics -> channelReports.consumers(statistics).stream())
+                                                .flatMap(stats -> channelReports.consumers(stats).stream())
                                                 .toList(),
                                 list == null || trafficQueue == null
                                         ? null
                                         : channelReports.traffic(list, trafficQueue),
-                                sections.contains(Part.NODE) ? processStatistics.snapshot(connections.size()) : null,
+                                sections.contains(Part.NODE) ? process.snapshot(connections.size()) : null,
                                 sections.contains(Part.NODE) ? churn() : null,
-                                sections.contains(Part.NODE) ? processStatistics.counters() : null,
-                                sections.contains(Part.NODE) ? processStatistics.memory() : null,
+                                sections.contains(Part.NODE) ? process.counters() : null,
+                                sections.contains(Part.NODE) ? process.memory() : null,
                                 sections.contains(Part.EXCHANGES) && list != null
                                         ? exchangeReports.reports(list)
                                         : null,
@@ -124,21 +123,21 @@ final class NodeReportBuilder {
     }
 
     private static @Nullable Map<String, ConnectionReference> references(
-            Map<String, ConnectionRegistry.ConnectionInfo> connectionsById) {
-        if (connectionsById.isEmpty()) {
+            Map<String, ConnectionRegistry.ConnectionInfo> owners) {
+        if (owners.isEmpty()) {
             return null;
         }
         Map<String, ConnectionReference> references = new HashMap<>();
-        connectionsById.forEach((id, connection) -> references.put(
+        owners.forEach((id, connection) -> references.put(
                 id, new ConnectionReference(connection.name(), connection.peerHost(), connection.peerPort())));
         return references;
     }
 
     /** Holds the queue and connection results until the channel statistics arrive. */
-    private record PartialReport(
+    private record Partial(
             @Nullable List<QueueReport> queues, @Nullable List<ConnectionStatistics> connections) {}
 
-    private static <T> CompletionStage<@Nullable T> completedWithNull() {
+    private static <T> CompletionStage<@Nullable T> nullStage() {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -161,7 +160,7 @@ final class NodeReportBuilder {
             QueueHandle handle = queues.find(name);
             if (handle != null) {
                 futures.add(handle.statistics()
-                        .thenApply(statistics -> statistics == null ? null : queueReports.report(name, statistics))
+                        .thenApply(stats -> stats == null ? null : queueReports.report(name, stats))
                         // A queue that is losing its leader has no statistics.
                         .exceptionally(failure -> null)
                         .toCompletableFuture());
@@ -217,11 +216,10 @@ final class NodeReportBuilder {
                 connection.memoryUsage().state());
     }
 
-    private static @Nullable String peerAttribute(
-            @Nullable TlsSession tls, Function<TlsSession.Peer, String> attribute) {
+    private static @Nullable String peerAttribute(@Nullable TlsSession tls, Function<TlsSession.Peer, String> getter) {
         if (tls == null) {
             return "";
         }
-        return tls.peer() == null ? null : attribute.apply(tls.peer());
+        return tls.peer() == null ? null : getter.apply(tls.peer());
     }
 }

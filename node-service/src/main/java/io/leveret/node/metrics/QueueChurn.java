@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** Counts the queues created and deleted with this node as their leader, since startup. Thread-safe. */
 public final class QueueChurn implements MetadataListener {
     private final NodeName self;
-    private final LongSupplier declarationCount;
+    private final LongSupplier declarations;
     private final LongAdder created = new LongAdder();
     private final LongAdder deleted = new LongAdder();
 
-    /** @param declarationCount supplies the number of queue declarations by this node's clients */
-    public QueueChurn(NodeName self, LongSupplier declarationCount) {
+    /** @param declarations supplies the number of queue declarations by this node's clients */
+    public QueueChurn(NodeName self, LongSupplier declarations) {
         this.self = self;
-        this.declarationCount = declarationCount;
+        this.declarations = declarations;
     }
 
     @Override
@@ -39,7 +39,7 @@ public final class QueueChurn implements MetadataListener {
 
     /** The number of queue declarations by this node's clients, including those of existing queues. */
     public long declared() {
-        return declarationCount.getAsLong();
+        return declarations.getAsLong();
     }
 
     public long created() {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records metric values, and returns their rates with any historical samples that were requested. Thread-safe. */
 final class Rates {
-    private final MetricSampleStore sampleStore;
+    private final MetricSampleStore store;
     private final NodeClock clock;
     private final Map<Window.Figures, Window> windows;
 
@@ -26,19 +26,19 @@ final class Rates {
         this(new MetricSampleStore(clock), clock, Map.of());
     }
 
-    Rates(MetricSampleStore sampleStore, NodeClock clock, Map<Window.Figures, Window> windows) {
-        this.sampleStore = sampleStore;
+    Rates(MetricSampleStore store, NodeClock clock, Map<Window.Figures, Window> windows) {
+        this.store = store;
         this.clock = clock;
         this.windows = windows;
     }
 
     void resetHistory() {
-        sampleStore.resetHistory();
+        store.resetHistory();
     }
 
     /** Returns a view of the same data that also includes historical samples for the given windows. */
-    Rates withWindows(Map<Window.Figures, Window> requestedWindows) {
-        return requestedWindows.isEmpty() ? this : new Rates(sampleStore, clock, requestedWindows);
+    Rates withWindows(Map<Window.Figures, Window> requested) {
+        return requested.isEmpty() ? this : new Rates(store, clock, requested);
     }
 
     private @Nullable Samples samples(Window.Figures group, LongUnaryOperator valueAgo) {
@@ -50,44 +50,44 @@ final class Rates {
         long now = clock.currentTimeMillis();
         long newest = now - Math.floorMod(now, intervalMillis);
         List<Long> values = new ArrayList<>();
-        for (long sampleTime = newest;
-                newest - sampleTime <= TimeUnit.SECONDS.toMillis(window.ageSeconds());
-                sampleTime -= intervalMillis) {
-            values.add(valueAgo.applyAsLong(TimeUnit.MILLISECONDS.toNanos(now - sampleTime)));
+        for (long time = newest;
+                newest - time <= TimeUnit.SECONDS.toMillis(window.ageSeconds());
+                time -= intervalMillis) {
+            values.add(valueAgo.applyAsLong(TimeUnit.MILLISECONDS.toNanos(now - time)));
         }
         return new Samples(newest, intervalMillis, values);
     }
 
     /** Records a monotonic counter. A decrease means that the object was recreated under the same name. */
     Rate recordCounter(Window.Figures group, String objectId, String counter, long value) {
-        MetricSampleStore.Sample sample = sampleStore.read(objectId, counter, value, true);
+        MetricSampleStore.Sample sample = store.recordValue(objectId, counter, value, true);
         return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
     /** Records a gauge, and returns its rate of change. */
     Rate recordGauge(Window.Figures group, String objectId, String metric, long value) {
-        MetricSampleStore.Sample sample = sampleStore.read(objectId, metric, value, false);
+        MetricSampleStore.Sample sample = store.recordValue(objectId, metric, value, false);
         return new Rate(sample.perSecond(), samples(group, sample::valueAgo));
     }
 
     /** Records a gauge that is only used for charts. */
     void recordForChart(String objectId, String metric, long value) {
-        sampleStore.read(objectId, metric, value, false);
+        store.recordValue(objectId, metric, value, false);
     }
 
     MetricHistory history(MetricHistoryView.Kind kind, String objectId, Window window) {
-        return new MetricHistory(sampleStore, kind, objectId, window);
+        return new MetricHistory(store, kind, objectId, window);
     }
 
     /** Records a value between 0 and 1, and returns its moving average. */
     double recordAverage(String objectId, String metric, long value) {
-        return sampleStore.recordAverage(objectId, metric, value);
+        return store.recordAverage(objectId, metric, value);
     }
 
     /** Records a message counter, and adds it with its rate to {@code counts}. */
     void recordMessageCounter(Map<Counter, Count> counts, String objectId, Counter counter, long total) {
         // Skip counters that are still 0. Most stay that way, and they would take up a third of the store.
-        Rate rate = total == 0 && sampleStore.latest(objectId, counter.word()) == null
+        Rate rate = total == 0 && store.latest(objectId, counter.word()) == null
                 ? new Rate(0, samples(Window.Figures.MESSAGE_RATES, ageNanos -> 0))
                 : recordCounter(Window.Figures.MESSAGE_RATES, objectId, counter.word(), total);
         counts.put(counter, new Count(total, rate));

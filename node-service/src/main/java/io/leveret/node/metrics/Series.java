@@ -61,16 +61,16 @@ final class Series {
     /**
      * Adds a value if it differs from the previous one.
      *
-     * @param previousSampleTime the last time at which the metric still had the previous value
+     * @param lastTime the last time at which the metric still had the previous value
      */
-    void add(long previousSampleTime, long now, long value, GrowthPolicy policy) {
+    void add(long lastTime, long now, long value, GrowthPolicy policy) {
         long last = size == 0 ? initialValue : values[size - 1];
         if (value == last) {
             return;
         }
-        if (previousSampleTime < now && (size == 0 || times[size - 1] < previousSampleTime)) {
+        if (lastTime < now && (size == 0 || times[size - 1] < lastTime)) {
             // Mark the end of the idle period, so that interpolation does not spread a burst over it.
-            append(previousSampleTime, last, policy);
+            append(lastTime, last, policy);
         }
         append(now, value, policy);
     }
@@ -104,15 +104,15 @@ final class Series {
     /** Drops expired points, and points whose neighbours are within the required resolution. */
     private void downsample(long now) {
         dropOldest(floorIndex(now - RETENTION_MILLIS));
-        int retainedCount = 0;
+        int retained = 0;
         for (int i = 0; i < size; i++) {
             long resolution = now - times[i] > RECENT_MILLIS ? COARSE_RESOLUTION_MILLIS : FINE_RESOLUTION_MILLIS;
-            if (i == 0 || i == size - 1 || times[i + 1] - times[retainedCount - 1] >= resolution) {
-                times[retainedCount] = times[i];
-                values[retainedCount++] = values[i];
+            if (i == 0 || i == size - 1 || times[i + 1] - times[retained - 1] >= resolution) {
+                times[retained] = times[i];
+                values[retained++] = values[i];
             }
         }
-        size = retainedCount;
+        size = retained;
     }
 
     private void dropOldest(int count) {

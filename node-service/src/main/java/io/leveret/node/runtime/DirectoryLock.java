@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * releases the lock when the process ends.
  */
 public final class DirectoryLock implements AutoCloseable {
-    private static final String LOCK_FILE_NAME = "lock";
+    private static final String FILE_NAME = "lock";
 
     private final FileChannel channel;
 
@@ -26,11 +26,11 @@ public final class DirectoryLock implements AutoCloseable {
      *
      * @throws IOException when another node has locked the directory
      */
-    public static DirectoryLock acquire(Path directory) throws IOException {
+    public static DirectoryLock acquire(Path dir) throws IOException {
         // The previous process may have been killed between a rename and its fsync.
-        AtomicFile.fsyncDirectory(FileTree.createDirectories(directory));
-        FileChannel channel = FileChannel.open(
-                directory.resolve(LOCK_FILE_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        AtomicFile.fsyncDirectory(FileTree.createDirectories(dir));
+        FileChannel channel =
+                FileChannel.open(dir.resolve(FILE_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
         try {
             lock = tryLock(channel);
@@ -40,7 +40,7 @@ public final class DirectoryLock implements AutoCloseable {
             }
         }
         if (lock == null) {
-            throw new IOException("the data directory " + directory + " is locked by another node");
+            throw new IOException("the data directory " + dir + " is locked by another node");
         }
         return new DirectoryLock(channel);
     }

@@ -19,24 +19,23 @@ public final class DiskProbe implements AutoCloseable {
 
     private final FileChannel file;
     private final String name;
-    private final DiskStallDetector stallDetector;
+    private final DiskStallDetector detector;
     private final Worker worker;
     private long writeCount;
 
-    private DiskProbe(Path path, DiskStallDetector stallDetector, FaultHandler faultHandler) throws IOException {
+    private DiskProbe(Path path, DiskStallDetector detector, FaultHandler faultHandler) throws IOException {
         this.file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         this.name = path.toString();
-        this.stallDetector = stallDetector;
+        this.detector = detector;
         this.worker = Worker.start("disk-probe", this::write, faultHandler);
     }
 
-    public static DiskProbe start(Path path, DiskStallDetector stallDetector, FaultHandler faultHandler)
-            throws IOException {
-        return new DiskProbe(path, stallDetector, faultHandler);
+    public static DiskProbe start(Path path, DiskStallDetector detector, FaultHandler faultHandler) throws IOException {
+        return new DiskProbe(path, detector, faultHandler);
     }
 
     private long write() {
-        DiskStallDetector.Operation operation = stallDetector.startOperation("fsync", name);
+        DiskStallDetector.Operation operation = detector.startOperation("fsync", name);
         try {
             writeCount++;
             file.write(ByteBuffer.allocate(Long.BYTES).putLong(0, writeCount), 0);

@@ -33,7 +33,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         void onDiskAlarmChanged(boolean isLow, long freeBytes);
     }
 
-    private final FreeSpaceSource freeSpaceSource;
+    private final FreeSpaceSource source;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile long limitBytes;
     private volatile boolean isLow;
@@ -41,8 +41,8 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     private volatile @Nullable Worker worker;
 
     /** @param limitBytes free space below which the alarm is raised */
-    public DiskSpaceMonitor(FreeSpaceSource freeSpaceSource, long limitBytes) {
-        this.freeSpaceSource = freeSpaceSource;
+    public DiskSpaceMonitor(FreeSpaceSource source, long limitBytes) {
+        this.source = source;
         this.limitBytes = limitBytes;
     }
 
@@ -90,7 +90,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     /** Checks the disk. The state stays the same when the free space cannot be read. */
     void check() {
         try {
-            freeBytes = freeSpaceSource.freeBytes();
+            freeBytes = source.freeBytes();
         } catch (IOException e) {
             LOG.warn("cannot read the free disk space", e);
             return;

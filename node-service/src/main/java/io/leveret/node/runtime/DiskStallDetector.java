@@ -35,13 +35,13 @@ public final class DiskStallDetector implements AutoCloseable {
     }
 
     public final class Operation {
-        private final String operationName;
+        private final String name;
         private final String file;
         /** Accessed only by the monitor thread. */
         private long firstSeenNanos = NOT_YET_SEEN;
 
-        private Operation(String operationName, String file) {
-            this.operationName = operationName;
+        private Operation(String name, String file) {
+            this.name = name;
             this.file = file;
         }
 
@@ -90,10 +90,10 @@ public final class DiskStallDetector implements AutoCloseable {
     /**
      * Registers the start of an operation. The caller must always call {@link Operation#end}.
      *
-     * @param operationName the name of the operation, for the log
+     * @param name the name of the operation, for the log
      */
-    public Operation startOperation(String operationName, String file) {
-        Operation operation = new Operation(operationName, file);
+    public Operation startOperation(String name, String file) {
+        Operation operation = new Operation(name, file);
         inFlight.add(operation);
         return operation;
     }
@@ -124,7 +124,7 @@ public final class DiskStallDetector implements AutoCloseable {
             // Log after notifying the listeners, because the log file may be on the stalled disk.
             LOG.error(
                     "disk is not responding: {} of {} has taken longer than {} s",
-                    oldest.operationName,
+                    oldest.name,
                     oldest.file,
                     Duration.ofNanos(deadlineNanos).toSeconds());
         } else if (isStalled && runningNanos - lastSlowNanos >= deadlineNanos / RECOVERY_PERIOD_DIVISOR) {

@@ -37,9 +37,9 @@ public final class EventLoops implements AutoCloseable {
     public EventLoops(int count, FaultHandler faultHandler) {
         IoHandlerFactory handlerFactory = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlerFactory);
-        group.forEach(each -> {
-            LoopExecutor executor = new LoopExecutor((EventLoop) each, faultHandler);
-            executors.put((EventLoop) each, executor);
+        group.forEach(loop -> {
+            LoopExecutor executor = new LoopExecutor((EventLoop) loop, faultHandler);
+            executors.put((EventLoop) loop, executor);
             loops.add(executor);
         });
     }

@@ -23,13 +23,12 @@ public final class HeapShrinker {
     /** Short enough for at least three collections per period, because the first two only prepare the compaction. */
     private static final String GC_INTERVAL_MILLIS = "1000";
 
-    private final HotSpotDiagnosticMXBean vmOptions =
-            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    private final HotSpotDiagnosticMXBean vm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
     private final HeapShrinkPolicy policy = new HeapShrinkPolicy();
     private final String defaultMaxFreeRatio =
-            vmOptions.getVMOption(MAX_FREE_RATIO_OPTION).getValue();
+            vm.getVMOption(MAX_FREE_RATIO_OPTION).getValue();
     private boolean isShrinking;
 
     private HeapShrinker() {}
@@ -37,25 +36,24 @@ public final class HeapShrinker {
     /** Call once per process. Does nothing unless G1 is in use with the default periodic GC interval. */
     public static void start(FaultHandler faultHandler) {
         HeapShrinker shrinker = new HeapShrinker();
-        if (Boolean.parseBoolean(shrinker.vmOptions.getVMOption("UseG1GC").getValue())
-                && shrinker.vmOptions.getVMOption(GC_INTERVAL_OPTION).getOrigin() == VMOption.Origin.DEFAULT) {
+        if (Boolean.parseBoolean(shrinker.vm.getVMOption("UseG1GC").getValue())
+                && shrinker.vm.getVMOption(GC_INTERVAL_OPTION).getOrigin() == VMOption.Origin.DEFAULT) {
             Worker.start("heap", shrinker::step, faultHandler);
         }
     }
 
     private long step() {
         if (isShrinking) {
-            vmOptions.setVMOption(GC_INTERVAL_OPTION, "0");
-            vmOptions.setVMOption(MAX_FREE_RATIO_OPTION, defaultMaxFreeRatio);
+            vm.setVMOption(GC_INTERVAL_OPTION, "0");
+            vm.setVMOption(MAX_FREE_RATIO_OPTION, defaultMaxFreeRatio);
             trimNativeHeap();
         }
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         isShrinking = policy.onSample(new HeapShrinkPolicy.Sample(cpuNanos(), heap.getUsed(), heap.getCommitted()));
         if (isShrinking) {
-            vmOptions.setVMOption(
-                    MAX_FREE_RATIO_OPTION,
-                    vmOptions.getVMOption("MinHeapFreeRatio").getValue());
-            vmOptions.setVMOption(GC_INTERVAL_OPTION, GC_INTERVAL_MILLIS);
+            vm.setVMOption(
+                    MAX_FREE_RATIO_OPTION, vm.getVMOption("MinHeapFreeRatio").getValue());
+            vm.setVMOption(GC_INTERVAL_OPTION, GC_INTERVAL_MILLIS);
         }
         return HeapShrinkPolicy.PERIOD.toNanos();
     }

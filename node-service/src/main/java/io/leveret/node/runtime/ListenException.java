@@ -17,11 +17,11 @@ public final class ListenException extends IllegalStateException {
 
     /** @param advice tells the operator how to fix the problem */
     public ListenException(String portName, InetSocketAddress address, Throwable failure, String advice) {
-        super("cannot listen on " + portName + " port " + address.getPort() + ": " + rootCauseMessage(failure) + ". "
+        super("cannot listen on " + portName + " port " + address.getPort() + ": " + rootMessage(failure) + ". "
                 + advice);
     }
 
-    private static String rootCauseMessage(Throwable failure) {
-        return failure.getCause() == null ? Causes.describe(failure) : rootCauseMessage(failure.getCause());
+    private static String rootMessage(Throwable failure) {
+        return failure.getCause() == null ? Causes.describe(failure) : rootMessage(failure.getCause());
     }
 }

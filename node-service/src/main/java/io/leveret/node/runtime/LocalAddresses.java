@@ -102,9 +102,9 @@ public final class LocalAddresses {
      * nodes can reach only one of them, so that is an error.
      */
     private static String requireSingle(String host, List<InetAddress> local) throws UnknownHostException {
-        List<InetAddress> ipv4Addresses =
+        List<InetAddress> ipv4 =
                 local.stream().filter(Inet4Address.class::isInstance).toList();
-        List<InetAddress> candidates = ipv4Addresses.isEmpty() ? local : ipv4Addresses;
+        List<InetAddress> candidates = ipv4.isEmpty() ? local : ipv4;
         if (candidates.size() > 1) {
             throw new UnknownHostException(host + " has several addresses here, " + format(candidates)
                     + "; give the one to listen on, or a name that only this one has");

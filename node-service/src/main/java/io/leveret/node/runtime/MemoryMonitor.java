@@ -22,7 +22,7 @@ public final class MemoryMonitor implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final double DEFAULT_FRACTION = 0.4;
     /** The default limit never exceeds this fraction of the memory. */
-    private static final double MAX_DEFAULT_FRACTION = 0.8;
+    private static final double MAX_FRACTION = 0.8;
     /** Allowance for classes, compiled code, threads and socket buffers. */
     private static final long NON_HEAP_BYTES = 256L << 20;
     /**
@@ -44,7 +44,7 @@ public final class MemoryMonitor implements AutoCloseable {
     private volatile long usedBytes;
     private volatile boolean isHigh;
     /** Consecutive checks that found the memory high. Accessed only by the monitor thread. */
-    private int consecutiveHighChecks;
+    private int highChecks;
 
     private volatile @Nullable Worker worker;
 
@@ -55,9 +55,8 @@ public final class MemoryMonitor implements AutoCloseable {
     MemoryMonitor(MemoryReadings readings) {
         this.readings = readings;
         physicalBytes = readings.physicalBytes();
-        long heapBasedLimit =
-                Math.min((long) (physicalBytes * MAX_DEFAULT_FRACTION), readings.maxHeapBytes() + NON_HEAP_BYTES);
-        limitBytes = Math.max((long) (physicalBytes * DEFAULT_FRACTION), heapBasedLimit);
+        long heapLimit = Math.min((long) (physicalBytes * MAX_FRACTION), readings.maxHeapBytes() + NON_HEAP_BYTES);
+        limitBytes = Math.max((long) (physicalBytes * DEFAULT_FRACTION), heapLimit);
     }
 
     public void addListener(Listener listener) {
@@ -122,16 +121,16 @@ public final class MemoryMonitor implements AutoCloseable {
 
     private boolean evaluateAlarm() {
         if (!sampleAndCheckLimit()) {
-            consecutiveHighChecks = 0;
+            highChecks = 0;
             return false;
         }
-        consecutiveHighChecks++;
+        highChecks++;
 
         boolean needsConfirmation = !isHigh && readings.isHeapFull();
-        if (consecutiveHighChecks < CHECKS_PER_COLLECTION && !needsConfirmation) {
+        if (highChecks < CHECKS_PER_COLLECTION && !needsConfirmation) {
             return true;
         }
-        consecutiveHighChecks = 0;
+        highChecks = 0;
         if (!readings.isHeapFull() && usedBytes - readings.oldGenBytes() > limitBytes) {
             return true;
         }

@@ -28,7 +28,7 @@ public final class MessagePool {
     public static final int SMALL_BYTES = 64 << 10;
 
     /** Maximum memory per holder. More data in flight would not increase throughput. */
-    private static final long MAX_IN_FLIGHT_BYTES = 32L << 20;
+    private static final long MAX_HOLDER_BYTES = 32L << 20;
 
     /** Each use is guaranteed the pool size divided by this, regardless of what the other uses hold. */
     private static final int GUARANTEED_DIVISOR = 24;
@@ -107,7 +107,7 @@ public final class MessagePool {
 
         long maxTotalBytes(long limit) {
             long free = limit - usedBytes;
-            return Math.min(MAX_IN_FLIGHT_BYTES, Math.max(free - limit / 2, free / CONGESTED_DIVISOR));
+            return Math.min(MAX_HOLDER_BYTES, Math.max(free - limit / 2, free / CONGESTED_DIVISOR));
         }
 
         boolean mayFitAnyWaiter(long limit) {
@@ -154,15 +154,14 @@ public final class MessagePool {
     /** The current limit for all holders of this use together. */
     public synchronized long limit(Use use) {
         long size = poolSize.getAsLong();
-        long guaranteedBytes = size / GUARANTEED_DIVISOR;
-        long availableBytes = size - totalBytes + account(use).usedBytes;
+        long guaranteed = size / GUARANTEED_DIVISOR;
+        long available = size - totalBytes + account(use).usedBytes;
         long reservedForOthers = 0;
         for (Use other : USES) {
-            reservedForOthers += other == use ? 0 : Math.max(0, guaranteedBytes - account(other).usedBytes);
+            reservedForOthers += other == use ? 0 : Math.max(0, guaranteed - account(other).usedBytes);
         }
         return Math.min(
-                use.maxBytes,
-                Math.max(guaranteedBytes, Math.min(availableBytes / use.divisor, availableBytes - reservedForOthers)));
+                use.maxBytes, Math.max(guaranteed, Math.min(available / use.divisor, available - reservedForOthers)));
     }
 
     public synchronized boolean isOverLimit(Use use) {
@@ -208,7 +207,7 @@ public final class MessagePool {
 
     /** The fair share of one holder when all holders are busy. */
     public synchronized long fairShareBytes(Use use) {
-        return Math.min(MAX_IN_FLIGHT_BYTES, limit(use) / 2 / (account(use).holderCount + 1));
+        return Math.min(MAX_HOLDER_BYTES, limit(use) / 2 / (account(use).holderCount + 1));
     }
 
     /** Whether publishers must be throttled. Lock-free, because it is called for every publish. */
@@ -246,8 +245,7 @@ public final class MessagePool {
 
         public boolean fits(long bytes) {
             synchronized (MessagePool.this) {
-                return !isClosed
-                        && (fitsWithinLimit(bytes) || mayOverdraw() || (heldBytes == 0 && bytes <= SMALL_BYTES));
+                return !isClosed && (fitsInLimit(bytes) || mayOverdraw() || (heldBytes == 0 && bytes <= SMALL_BYTES));
             }
         }
 
@@ -321,7 +319,7 @@ public final class MessagePool {
                 if (isClosed) {
                     return;
                 }
-                if ((bytes > SMALL_BYTES || heldBytes > 0) && mayOverdraw() && !fitsWithinLimit(bytes)) {
+                if ((bytes > SMALL_BYTES || heldBytes > 0) && mayOverdraw() && !fitsInLimit(bytes)) {
                     account.overdrawnShare = this;
                     overdraft = bytes;
                     account.usedBytes -= bytes;
@@ -379,11 +377,11 @@ public final class MessagePool {
             account.usedBytes += bytes;
             totalBytes += bytes;
             isPublishLimitExceeded =
-                    account(Use.PUBLISHES).usedBytes > Math.min(MAX_IN_FLIGHT_BYTES, limit(Use.PUBLISHES));
+                    account(Use.PUBLISHES).usedBytes > Math.min(MAX_HOLDER_BYTES, limit(Use.PUBLISHES));
             setRequestedBytes(requestedBytes);
         }
 
-        private boolean fitsWithinLimit(long bytes) {
+        private boolean fitsInLimit(long bytes) {
             long limit = limit(use);
             return heldBytes == 0
                     ? bytes <= account.maxFirstBytes(limit)

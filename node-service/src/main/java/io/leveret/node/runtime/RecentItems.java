@@ -40,10 +40,10 @@ public final class RecentItems<T> {
 
     /** Returns the items from the given sequence number onwards. */
     public synchronized Slice<T> readFrom(long sequence) {
-        long firstSequence = nextSequence - items.size();
+        long first = nextSequence - items.size();
         return new Slice<>(
-                items.stream().skip(Math.max(0, sequence - firstSequence)).toList(),
-                Math.max(0, firstSequence - sequence),
+                items.stream().skip(Math.max(0, sequence - first)).toList(),
+                Math.max(0, first - sequence),
                 nextSequence);
     }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Redacts secrets from settings, for reports that users may share. Deterministic. */
 public final class SettingsRedactor {
     /** Matched against values as well as names, because JVM options and shovel definitions can contain passwords. */
-    private static final Pattern SECRET_PATTERN =
+    private static final Pattern SECRETS =
             Pattern.compile("(?i)pass|secret|cookie|token|access_key|signing_keys|shovels|://.*[@?]");
 
     private static final String REDACTED = "(hidden)";
@@ -16,18 +16,16 @@ public final class SettingsRedactor {
     private SettingsRedactor() {}
 
     /** Returns the Leveret and RabbitMQ variables, sorted by name, with possibly secret values redacted. */
-    public static Map<String, String> redactVariables(Map<String, String> environment) {
-        Map<String, String> redacted = new TreeMap<>(environment);
+    public static Map<String, String> redactVariables(Map<String, String> env) {
+        Map<String, String> redacted = new TreeMap<>(env);
         redacted.keySet().removeIf(name -> !name.matches("(LEVERET|RABBITMQ)_.*"));
-        redacted.replaceAll((name, value) -> !name.endsWith("_FILE")
-                        && SECRET_PATTERN.matcher(name + "=" + value).find()
-                ? REDACTED
-                : value);
+        redacted.replaceAll((name, value) ->
+                !name.endsWith("_FILE") && SECRETS.matcher(name + "=" + value).find() ? REDACTED : value);
         return Collections.unmodifiableMap(redacted);
     }
 
     /** Redacts the value of an option such as {@code -Dname=value} if it may be secret. */
     public static String redactOption(String option) {
-        return SECRET_PATTERN.matcher(option).find() ? option.substring(0, option.indexOf('=') + 1) + REDACTED : option;
+        return SECRETS.matcher(option).find() ? option.substring(0, option.indexOf('=') + 1) + REDACTED : option;
     }
 }

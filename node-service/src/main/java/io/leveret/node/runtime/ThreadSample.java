@@ -22,13 +22,13 @@ public record ThreadSample(long id, String name, String state, long nanos, boole
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long[] deadlocked = Objects.requireNonNullElse(threads.findDeadlockedThreads(), new long[0]);
         return Stream.of(threads.dumpAllThreads(false, false, MAX_FRAMES))
-                .map(each -> new ThreadSample(
-                        each.getThreadId(),
-                        each.getThreadName(),
-                        each.getThreadState().name().toLowerCase(Locale.ROOT),
-                        threads.getThreadCpuTime(each.getThreadId()),
-                        Arrays.stream(deadlocked).anyMatch(id -> id == each.getThreadId()),
-                        Stream.of(each.getStackTrace())
+                .map(info -> new ThreadSample(
+                        info.getThreadId(),
+                        info.getThreadName(),
+                        info.getThreadState().name().toLowerCase(Locale.ROOT),
+                        threads.getThreadCpuTime(info.getThreadId()),
+                        Arrays.stream(deadlocked).anyMatch(id -> id == info.getThreadId()),
+                        Stream.of(info.getStackTrace())
                                 .map(StackTraceElement::toString)
                                 .toList()))
                 .toList();

@@ -7,11 +7,11 @@ public final class UnknownFormatException extends IOException {
     private static final long serialVersionUID = 1;
 
     /**
-     * @param location the file
+     * @param file the file
      * @param detail the unsupported element, such as "version 7"
      */
-    public UnknownFormatException(Object location, String detail) {
-        super(location + " has a format that this release of Leveret cannot read: " + detail
+    public UnknownFormatException(Object file, String detail) {
+        super(file + " has a format that this release of Leveret cannot read: " + detail
                 + ". It is not corrupt, and was left unchanged." + " Start the node with the release that wrote it: see"
                 + " docs/operating/upgrading.md");
     }

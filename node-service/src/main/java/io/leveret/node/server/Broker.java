@@ -92,7 +92,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private static final int MAX_PENDING_EVENTS = 10_000;
 
     private static final Duration LEADER_MOVE_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration PROGRESS_EXCHANGE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLIENT_CLOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final String PAUSED_REASON = "this node is paused: it has no majority of the cluster";
     private static final String DISK_STALLED_REASON = "this node is suspended: its disk is not responding";
@@ -106,7 +106,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private final NodeConfig config;
     private final ComponentSettings settings;
-    private final DataDirectory dataDirectory;
+    private final DataDirectory dataDir;
     private final PauseListener pauseListener;
     private final FaultHandler faultHandler;
     private final NodeClock clock = new SystemClock();
@@ -121,8 +121,8 @@ final class Broker implements MemberCommands.OpenBroker {
     private final TransientExchangeRestorer restorer;
     private final LeaseService leases;
     private final LocalReplicas replicas;
-    private final DiskStallDetector diskStallDetector;
-    private final DiskStallHandler diskStallHandler;
+    private final DiskStallDetector stallDetector;
+    private final DiskStallHandler stallHandler;
     private final BrokerComponents components;
     private final ControlContext controlContext;
     private final NodeIdentity identity;
@@ -133,16 +133,16 @@ final class Broker implements MemberCommands.OpenBroker {
     private final SetAsideStore setAside;
     private final CompletableFuture<RestartReason> restartReason = new CompletableFuture<>();
     /** The metadata that was on disk before this start. Loaded only if some queue holds messages. */
-    private StoredMetadata metadataAtStartup = StoredMetadata.NONE;
+    private StoredMetadata startupMetadata = StoredMetadata.NONE;
 
     private volatile @Nullable BrokerMetrics metrics;
     /**
-     * @param dataDirectory released when this broker is closed, or when this constructor fails
+     * @param dataDir released when this broker is closed, or when this constructor fails
      * @throws IOException if the data directory is in use, corrupt or in a newer format, or a port is taken
      */
     Broker(
             NodeConfig config,
-            DataDirectory dataDirectory,
+            DataDirectory dataDir,
             SetAsideStore setAside,
             FaultHandler faultHandler,
             String version,
@@ -150,7 +150,7 @@ final class Broker implements MemberCommands.OpenBroker {
             PauseListener pauseListener)
             throws IOException {
         this.config = config;
-        this.dataDirectory = dataDirectory;
+        this.dataDir = dataDir;
         this.setAside = setAside;
         this.pauseListener = pauseListener;
         this.faultHandler = faultHandler;
@@ -160,12 +160,12 @@ final class Broker implements MemberCommands.OpenBroker {
             loops = register(new EventLoops(config.limits().eventLoops(), faultHandler));
             WorkerPool handshakePool = register(new WorkerPool("tls", TLS_THREADS, MAX_PENDING_HANDSHAKES));
             WorkerPool eventPool = register(new WorkerPool("events", 1, MAX_PENDING_EVENTS));
-            register(dataDirectory.lock());
-            settings = ComponentSettings.of(config, dataDirectory.path(), version, tls);
-            settings.adoptSecret(dataDirectory.path());
-            identity = NodeIdentity.incrementBoot(dataDirectory.path(), randomness, clock);
-            diskStallDetector = register(new DiskStallDetector(config.diskDeadline(), clock));
-            journal = register(dataDirectory.openJournal(clock, faultHandler, diskStallDetector));
+            register(dataDir.lock());
+            settings = ComponentSettings.of(config, dataDir.path(), version, tls);
+            settings.adoptSecret(dataDir.path());
+            identity = NodeIdentity.incrementBoot(dataDir.path(), randomness, clock);
+            stallDetector = register(new DiskStallDetector(config.diskDeadline(), clock));
+            journal = register(dataDir.openJournal(clock, faultHandler, stallDetector));
             store = register(newStore());
             transport = register(new NettyPeerTransport(settings.peers(identity, handshakePool), loops, randomness));
             failureDetector = new FailureDetector(transport, node -> store.isUnresponsive(node, config.netTickTime()));
@@ -175,16 +175,16 @@ final class Broker implements MemberCommands.OpenBroker {
                     store, journal, transport, loops.all(), clock, settings.replication(), config.role()));
             forceBootMonitor = recoverReplicas();
             progressExchange = register(new ProgressExchange(
-                    store, journal::durablePosition, dataDirectory.path(), transport, loops.next(), clock));
+                    store, journal::durablePosition, dataDir.path(), transport, loops.next(), clock));
             components = new BrokerComponents(
                     new BrokerComponents.Dependencies(
                             config,
                             version,
-                            dataDirectory.path(),
+                            dataDir.path(),
                             store,
                             store::voters,
                             journal,
-                            diskStallDetector,
+                            stallDetector,
                             transport,
                             replicas,
                             setAside,
@@ -196,7 +196,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     resources,
                     faultHandler);
             serveStomp(handshakePool);
-            diskStallHandler = new DiskStallHandler(store, components.alarms);
+            stallHandler = new DiskStallHandler(store, components.alarms);
             if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
                 store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
             }
@@ -219,19 +219,13 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private RatisMetadataStore newStore() throws IOException {
         return new RatisMetadataStore(
-                settings.metadata(dataDirectory.path()), identity, settings.placement(randomness), clock, faultHandler);
+                settings.metadata(dataDir.path()), identity, settings.placement(randomness), clock, faultHandler);
     }
 
     private LeaseService newLeaseService() {
         LeaseService service = new LeaseService(
                 new LeaseService.Dependencies(
-                        store,
-                        transport,
-                        failureDetector,
-                        restorer,
-                        dataDirectory::confirmOwnership,
-                        loops.next(),
-                        clock),
+                        store, transport, failureDetector, restorer, dataDir::confirmOwnership, loops.next(), clock),
                 config.publishDeadline(),
                 config.netTickTime());
         store.setPropagation(service);
@@ -242,15 +236,15 @@ final class Broker implements MemberCommands.OpenBroker {
     private ForceBootMonitor recoverReplicas() {
         replicas.recover();
         if (settings.roster().members().size() > 1
-                && messageCountsAtStartup().values().stream().anyMatch(each -> each > 0)) {
-            metadataAtStartup = StoredMetadata.read(settings.metadata(dataDirectory.path()));
+                && startupCounts().values().stream().anyMatch(count -> count > 0)) {
+            startupMetadata = StoredMetadata.read(settings.metadata(dataDir.path()));
         }
 
         return new ForceBootMonitor(
                 store,
                 replicas.recoveredCounts(),
                 settings.roster(),
-                settings.metadata(dataDirectory.path()),
+                settings.metadata(dataDir.path()),
                 majorityFinder);
     }
 
@@ -265,14 +259,14 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     /** Returns the number of messages in each journal stream at startup. */
-    Map<Long, Long> messageCountsAtStartup() {
+    Map<Long, Long> startupCounts() {
         return replicas.recoveredCounts().recoveredCounts();
     }
 
     /** Returns this node's current metadata, merged with the queues that it had at startup. */
     StoredMetadata mergedMetadata() {
         StoredMetadata current = StoredMetadata.of(store.cluster());
-        return metrics == null ? metadataAtStartup.plus(current) : current.plus(metadataAtStartup);
+        return metrics == null ? startupMetadata.plus(current) : current.plus(startupMetadata);
     }
 
     private <T extends AutoCloseable> T register(T resource) {
@@ -289,7 +283,7 @@ final class Broker implements MemberCommands.OpenBroker {
         Path definitionsFile = config.isWitness() ? null : config.bootstrap().definitions();
         StartupDefinitions definitions = definitionsFile == null ? null : StartupDefinitions.read(definitionsFile);
         watchForceBoots();
-        FeatureFlagManager features = startFeatureFlagManager();
+        FeatureFlagManager features = startFeatureFlags();
         connectToCluster();
         if (!await(ClusterRestartDetector.run(store, transport, loops.next()), "the state of the other nodes")) {
             restorer.start();
@@ -318,9 +312,9 @@ final class Broker implements MemberCommands.OpenBroker {
         }
         components.diskMonitor.start(faultHandler);
         components.memoryMonitor.start(faultHandler);
-        diskStallDetector.addListener(diskStallHandler);
-        diskStallDetector.start(faultHandler);
-        register(dataDirectory.startProbe(diskStallDetector, faultHandler));
+        stallDetector.addListener(stallHandler);
+        stallDetector.start(faultHandler);
+        register(dataDir.startProbe(stallDetector, faultHandler));
         await(new Maintenance(store, connections(), components.planner, loops.next()).start(), "the maintenance state");
         if (config.isWitness()) {
             LOG.info(
@@ -348,7 +342,7 @@ final class Broker implements MemberCommands.OpenBroker {
      */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
-        startFeatureFlagManager();
+        startFeatureFlags();
         connectToCluster();
         LOG.warn(
                 "{} is in safe mode: it runs no queues, policies, shovels or links, and accepts no clients."
@@ -361,15 +355,15 @@ final class Broker implements MemberCommands.OpenBroker {
         register(forceBootMonitor).start(faultHandler);
     }
 
-    private FeatureFlagManager startFeatureFlagManager() {
+    private FeatureFlagManager startFeatureFlags() {
         return register(new FeatureFlagManager(
-                store, new FeatureFile(dataDirectory.path()), controlContext.version(), config.zone(), faultHandler));
+                store, new FeatureFile(dataDir.path()), controlContext.version(), config.zone(), faultHandler));
     }
 
     private void connectToCluster() throws IOException, InterruptedException, ExecutionException {
         restartReason.thenAccept(reason -> abortSignal.completeExceptionally(new IOException(reason.description())));
         components.alarms.listenTo(transport);
-        new ClusterConnector(settings, dataDirectory, store, transport, progressExchange, resources, faultHandler)
+        new ClusterConnector(settings, dataDir, store, transport, progressExchange, resources, faultHandler)
                 .connect(identity, failureDetector, restartReason, abortSignal);
         leases.start();
     }
@@ -380,11 +374,10 @@ final class Broker implements MemberCommands.OpenBroker {
                     + " Start it as before and reset it, or remove it with" + " forget_cluster_node");
         }
         setAside.deleteLeftovers();
-        replicas.deliveredIdsFile().loadAndDelete(dataDirectory.path());
-        boolean isReturning =
-                settings.metadata(dataDirectory.path()).readState().isReturning();
+        replicas.deliveredIdsFile().loadAndDelete(dataDir.path());
+        boolean isReturning = settings.metadata(dataDir.path()).readState().isReturning();
         forceBootMonitor.startReplicas(
-                () -> replicas.applyRetention(metadataAtStartup, isReturning, setAside),
+                () -> replicas.applyRetention(startupMetadata, isReturning, setAside),
                 () -> await(replicas.start(), "the cluster to record this node as up"),
                 abortSignal);
         PlacementController placement = register(new PlacementController(
@@ -403,7 +396,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Leaves the cluster instead of starting (see {@link ClusterLeave#run}). Call {@link #abandon} afterwards. */
     Optional<List<QueueName>> leave(Duration timeout) throws IOException, InterruptedException {
-        startFeatureFlagManager();
+        startFeatureFlags();
         return new ClusterLeave(store, replicas, majorityFinder.client(), abortSignal)
                 .run(
                         () -> {
@@ -428,7 +421,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private final class PauseController implements MajorityListener {
         @Override
         public void onMajorityLost() {
-            String reason = diskStallHandler.isSuspended() ? DISK_STALLED_REASON : PAUSED_REASON;
+            String reason = stallHandler.isSuspended() ? DISK_STALLED_REASON : PAUSED_REASON;
             connections().refuseNew(reason);
             connections().closeAll(reason);
             pauseListener.onPauseChanged(true);
@@ -459,7 +452,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Returns the stall detector, which must be notified of every disk operation. */
     DiskStallDetector diskStallDetector() {
-        return diskStallDetector;
+        return stallDetector;
     }
 
     ConnectionRegistry connections() {
@@ -480,9 +473,7 @@ final class Broker implements MemberCommands.OpenBroker {
         awaitOrWarn(replicas.stopDeliveries(), CLIENT_CLOSE_TIMEOUT, "some queues did not stop delivering");
         // Exchange progress first, because peers close their links to a node that has left.
         awaitOrWarn(
-                progressExchange.runFinalRound(),
-                PROGRESS_EXCHANGE_TIMEOUT,
-                "the progress of the other nodes was not saved");
+                progressExchange.runFinalRound(), EXCHANGE_TIMEOUT, "the progress of the other nodes was not saved");
         if (store.hasMajority()) {
             awaitOrWarn(
                     replicas.stop(LEADER_MOVE_TIMEOUT.toNanos(), leases::release),
@@ -490,7 +481,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     "some queue leaders were not transferred");
         }
 
-        replicas.deliveredIdsFile().save(dataDirectory.path());
+        replicas.deliveredIdsFile().save(dataDir.path());
         resources.close();
     }
 

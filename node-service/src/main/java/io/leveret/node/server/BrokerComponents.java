@@ -65,9 +65,9 @@ import java.util.function.Supplier;
 final class BrokerComponents {
     private static final int MAX_PENDING_HASHES = 1_000;
     private static final int HASHING_THREADS = 2;
-    private static final int MAX_PENDING_SPOOL_OPERATIONS = 1 << 16;
+    private static final int MAX_PENDING_SPOOL_TASKS = 1 << 16;
     /** Default disk alarm threshold. It leaves the journal space for the few log files needed to reclaim its log. */
-    private static final long DEFAULT_DISK_FREE_LIMIT_BYTES = 1L << 30;
+    private static final long DEFAULT_DISK_LIMIT_BYTES = 1L << 30;
 
     /** Kept small, because each pending checksum task holds a page of messages. */
     private static final int MAX_PENDING_CHECKSUMS = 4;
@@ -89,7 +89,7 @@ final class BrokerComponents {
             NodeClock clock,
             Randomness randomness) {}
 
-    final Dependencies dependencies;
+    final Dependencies deps;
     final ClusterQueueDirectory queues;
     final VirtualHosts vhosts;
     final Authenticator authenticator;
@@ -107,16 +107,15 @@ final class BrokerComponents {
     final MessagePool pool = new MessagePool(this::poolBytes);
 
     /** @param resources receives the components that must be closed */
-    BrokerComponents(
-            Dependencies dependencies, AmqpServerConfig amqpConfig, CloseStack resources, FaultHandler faultHandler)
+    BrokerComponents(Dependencies deps, AmqpServerConfig amqpConfig, CloseStack resources, FaultHandler faultHandler)
             throws IOException {
-        this.dependencies = dependencies;
-        NodeConfig config = dependencies.config();
-        MetadataStore store = dependencies.store();
-        PeerTransport transport = dependencies.transport();
-        EventLoops loops = dependencies.loops();
-        NodeClock clock = dependencies.clock();
-        LocalReplicas replicas = dependencies.replicas();
+        this.deps = deps;
+        NodeConfig config = deps.config();
+        MetadataStore store = deps.store();
+        PeerTransport transport = deps.transport();
+        EventLoops loops = deps.loops();
+        NodeClock clock = deps.clock();
+        LocalReplicas replicas = deps.replicas();
         queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                 store,
                 replicas,
@@ -124,9 +123,9 @@ final class BrokerComponents {
                 loops.next(),
                 clock,
                 config.publishDeadline().toNanos()));
-        ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), dependencies.randomness());
+        ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
         vhosts = new VirtualHosts(
-                new VhostServices(store, queues, loops.next(), dependencies.randomness(), newPublishServices(replies)));
+                new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
         permissions = new Permissions(store);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
         authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
@@ -135,13 +134,12 @@ final class BrokerComponents {
         LinkServices linkServices = newLinkServices(resources);
         links = new ReplicationLinks(linkServices);
         pairManager = new ClusterPairManager(linkServices, resources.add(new LinkServer(linkServices)), links);
-        diskMonitor = resources.add(DiskSpaceMonitor.ofDirectory(dependencies.data(), DEFAULT_DISK_FREE_LIMIT_BYTES));
+        diskMonitor = resources.add(DiskSpaceMonitor.ofDirectory(deps.data(), DEFAULT_DISK_LIMIT_BYTES));
         SendSpool spool = newSendSpool(resources);
         clients = resources.add(new ClientServer(
                 amqpConfig.limits(),
                 amqpConfig.ownerPrefix(),
-                new BrokerServices(
-                        vhosts, authenticator, permissions, usage, pool, spool, dependencies.journal()::isCongested),
+                new BrokerServices(vhosts, authenticator, permissions, usage, pool, spool, deps.journal()::isCongested),
                 loops,
                 clock,
                 faultHandler));
@@ -171,11 +169,11 @@ final class BrokerComponents {
 
     private SendSpool newSendSpool(CloseStack resources) throws IOException {
         DeliveryMemory deliveries = new DeliveryMemory(pool);
-        dependencies.replicas().setDeliveryMemory(deliveries);
-        WorkerPool worker = resources.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_OPERATIONS));
+        deps.replicas().setDeliveryMemory(deliveries);
+        WorkerPool worker = resources.add(new WorkerPool("send-spool", 1, MAX_PENDING_SPOOL_TASKS));
         SendSpool spool = resources.add(new SendSpool(
                 deliveries,
-                dependencies.data().resolve("send-spool"),
+                deps.data().resolve("send-spool"),
                 worker,
                 () -> diskMonitor.freeBytes() - diskMonitor.limitBytes()));
         spool.clear();
@@ -189,7 +187,7 @@ final class BrokerComponents {
     }
 
     private long definitionBytes() {
-        return dependencies.store().limits().usedBytes(dependencies.store().cluster());
+        return deps.store().limits().usedBytes(deps.store().cluster());
     }
 
     private long objectBytes() {
@@ -202,27 +200,21 @@ final class BrokerComponents {
 
     /** Creates the timeline in the metadata directory, because a node that leaves its cluster must lose both. */
     private Timeline newTimeline(FaultHandler faultHandler) {
-        Path file = MetadataDirectory.resolve(dependencies.data()).resolve("timeline");
+        Path file = MetadataDirectory.resolve(deps.data()).resolve("timeline");
         PeerControlClient peers = new PeerControlClient(
-                new ControlSignature(dependencies.config().secret()),
-                dependencies.clock(),
-                dependencies.randomness(),
-                dependencies.config().isTlsRequired());
+                new ControlSignature(deps.config().secret()),
+                deps.clock(),
+                deps.randomness(),
+                deps.config().isTlsRequired());
         return new Timeline(
-                new Timeline.Dependencies(
-                        file,
-                        dependencies.clusterId(),
-                        dependencies.store(),
-                        peers,
-                        dependencies.clock(),
-                        dependencies.randomness()),
+                new Timeline.Dependencies(file, deps.clusterId(), deps.store(), peers, deps.clock(), deps.randomness()),
                 faultHandler);
     }
 
     private PublishServices newPublishServices(ClusterReplies replies) {
         return new PublishServices(
-                dependencies.config().nodeName().value(),
-                dependencies.config().limits().server().maxMessageBytes(),
+                deps.config().nodeName().value(),
+                deps.config().limits().server().maxMessageBytes(),
                 replies,
                 vhost -> clients.connections().blockedReason(vhost),
                 (vhost, exchange, copies) -> clients.connections().recordPublish(vhost, exchange, copies),
@@ -231,39 +223,35 @@ final class BrokerComponents {
 
     private LinkServices newLinkServices(CloseStack resources) {
         WorkerPool checksumPool = resources.add(new WorkerPool("checksums", 1, MAX_PENDING_CHECKSUMS));
-        SerialExecutor loop = dependencies.loops().next();
+        SerialExecutor loop = deps.loops().next();
         return new LinkServices(
-                dependencies.store(),
-                new QueueCopyDispatcher(
-                        dependencies.config().nodeName(),
-                        dependencies.replicas(),
-                        dependencies.transport(),
-                        loop,
-                        checksumPool)::dispatch,
-                dependencies.setAside(),
+                deps.store(),
+                new QueueCopyDispatcher(deps.config().nodeName(), deps.replicas(), deps.transport(), loop, checksumPool)
+                        ::dispatch,
+                deps.setAside(),
                 pool,
                 () -> clients.connections().alarmReason(),
                 loop,
-                dependencies.clock(),
-                dependencies.randomness());
+                deps.clock(),
+                deps.randomness());
     }
 
     private BridgeManager newBridges() {
-        SerialExecutor loop = dependencies.loops().next();
+        SerialExecutor loop = deps.loops().next();
         return new BridgeManager(
                 new BridgeManager.Dependencies(
-                        dependencies.store(),
+                        deps.store(),
                         vhosts,
                         permissions,
-                        dependencies.config().limits().server().maxMessageBytes(),
+                        deps.config().limits().server().maxMessageBytes(),
                         pool,
-                        dependencies.data(),
+                        deps.data(),
                         loop,
-                        dependencies.clock(),
-                        dependencies.randomness()),
+                        deps.clock(),
+                        deps.randomness()),
                 List.of(
-                        new ShovelPlanner(dependencies.store(), loop),
-                        new StaticShovelPlanner(dependencies.config().shovels()),
+                        new ShovelPlanner(deps.store(), loop),
+                        new StaticShovelPlanner(deps.config().shovels()),
                         new FederationPlanner(),
                         new MigrationPlanner()));
     }

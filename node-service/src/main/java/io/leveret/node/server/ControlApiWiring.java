@@ -50,52 +50,52 @@ final class ControlApiWiring {
 
     /** Creates the control API's context from the components, and lets the bridges import definitions through it. */
     static ControlContext connect(BrokerComponents components) {
-        ControlContext context = createContext(components.dependencies.config(), components.dependencies, components);
+        ControlContext context = createContext(components.deps.config(), components.deps, components);
         components.bridges.setDefinitionsImporter(new DefinitionSync(context));
         components.bridges.migrationSync().setTask(new MigrationDefinitionSync(context)::sync);
         return context;
     }
 
     private static ControlContext createContext(
-            NodeConfig config, BrokerComponents.Dependencies dependencies, BrokerComponents components) {
+            NodeConfig config, BrokerComponents.Dependencies deps, BrokerComponents components) {
         NodeInfo nodeInfo = new NodeInfo(
                 config.nodeName().value(),
-                dependencies.version(),
+                deps.version(),
                 config.dataDirectory(),
                 List.of(NodeLog.location()),
                 config.stomp().plugins(),
                 (int) config.netTickTime().toSeconds(),
-                dependencies.clock().nanoTime(),
+                deps.clock().nanoTime(),
                 components.memoryMonitor::isHigh,
                 components.memoryMonitor::usedBytes,
                 components.memoryMonitor::limitBytes,
                 components.diskMonitor::isLow,
-                dependencies.diskStallDetector()::isStalled,
+                deps.diskStallDetector()::isStalled,
                 components.diskMonitor::freeBytes,
                 components.diskMonitor::limitBytes,
-                dependencies.replicas().budget()::bytes,
-                dependencies.journal()::statistics);
+                deps.replicas().budget()::bytes,
+                deps.journal()::statistics);
         QueueChurn churn = new QueueChurn(config.nodeName(), components.vhosts::queueDeclareCount);
-        dependencies.store().addListener(churn);
+        deps.store().addListener(churn);
         MessageMoveManager moves = new MessageMoveManager(
-                config.nodeName(), dependencies.store(), dependencies.clock(), components.vhosts, components.pool);
-        LocalStatistics statistics = new LocalStatistics(
+                config.nodeName(), deps.store(), deps.clock(), components.vhosts, components.pool);
+        LocalStatistics stats = new LocalStatistics(
                 nodeInfo,
                 components.clients.connections(),
                 components.queues,
                 churn,
-                dependencies.clock(),
-                () -> !dependencies.store().hasMajority());
+                deps.clock(),
+                () -> !deps.store().hasMajority());
         return new ControlContext(
-                dependencies.store(),
-                dependencies.voters(),
-                startLinkMonitor(dependencies, components),
+                deps.store(),
+                deps.voters(),
+                startLinkMonitor(deps, components),
                 components.vhosts,
                 components.queues,
                 components.authenticator,
                 components.permissions,
-                statistics,
-                new ReplicatedQueues(dependencies.replicas()),
+                stats,
+                new ReplicatedQueues(deps.replicas()),
                 new AlarmThresholds(components.memoryMonitor, components.diskMonitor),
                 components.clients.connections()::closeConnection,
                 components.planner,
@@ -110,20 +110,19 @@ final class ControlApiWiring {
                 components.timeline,
                 config.redactedVariables(),
                 () -> certificates(config),
-                dependencies.version(),
-                dependencies.randomness(),
+                deps.version(),
+                deps.randomness(),
                 components.pool,
-                dependencies.loops().next());
+                deps.loops().next());
     }
 
-    private static LinkMonitor startLinkMonitor(
-            BrokerComponents.Dependencies dependencies, BrokerComponents components) {
+    private static LinkMonitor startLinkMonitor(BrokerComponents.Dependencies deps, BrokerComponents components) {
         return LinkMonitor.start(
-                dependencies.store(),
-                dependencies.voters(),
-                dependencies.transport(),
+                deps.store(),
+                deps.voters(),
+                deps.transport(),
                 components.queues::usesQueuesLedBy,
-                dependencies.loops().next());
+                deps.loops().next());
     }
 
     private static List<ListenerCertificates> certificates(NodeConfig config) {
@@ -165,12 +164,10 @@ final class ControlApiWiring {
 
     private static List<ListenerView> otherListeners(NodeConfig config) {
         String node = config.nodeName().value();
-        String clusterAddress = config.clusterInterface();
+        String host = config.clusterInterface();
         List<ListenerView> listeners = new ArrayList<>();
-        listeners.add(new ListenerView(
-                node, "clustering", clusterAddress, config.self().linkPort()));
-        listeners.add(
-                new ListenerView(node, "http", clusterAddress, config.self().controlPort()));
+        listeners.add(new ListenerView(node, "clustering", host, config.self().linkPort()));
+        listeners.add(new ListenerView(node, "http", host, config.self().controlPort()));
         for (MetricsEndpoint endpoint : config.metrics()) {
             listeners.add(new ListenerView(
                     node,

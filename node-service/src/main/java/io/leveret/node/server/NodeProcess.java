@@ -65,14 +65,14 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private final ProcessState state;
     private final NodeClock clock = new SystemClock();
     private final Randomness randomness = new SecureRandomness();
-    private final DataDirectory dataDirectory;
+    private final DataDirectory dataDir;
     private final ClusterJoin clusterJoin;
     private final SetAsideStore setAside;
     private final DataDirectoryReset directoryReset;
     private final DataDirectoryCheck directoryCheck;
     private final MemberCommands commands;
     private final BlockingThread restartThread;
-    private final CompletableFuture<Boolean> initialStartFuture = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> initialStart = new CompletableFuture<>();
     private volatile @Nullable Broker broker;
     private volatile @Nullable Standby waitingStandby;
     /** Set to abort a start in progress, which could otherwise wait indefinitely for other nodes. */
@@ -95,7 +95,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         this.state = new ProcessState(readinessListener);
         this.restartThread = new BlockingThread(
                 "restart", error -> faultHandler.onFatalError(String.valueOf(error.getMessage()), error));
-        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
+        this.dataDir = new DataDirectory(config.dataDirectory(), null);
         this.clusterJoin = new ClusterJoin(config, clock, randomness, () -> isStopRequested);
         this.setAside = new SetAsideStore(config.dataDirectory(), clock);
         this.directoryReset = new DataDirectoryReset(config, clusterJoin, setAside, faultHandler, version);
@@ -105,8 +105,8 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
 
     @Override
     public @Nullable ControlContext context() {
-        Broker currentBroker = broker;
-        return currentBroker == null || state.isStarting() ? null : currentBroker.controlContext();
+        Broker current = broker;
+        return current == null || state.isStarting() ? null : current.controlContext();
     }
 
     /** Returns the number of set-aside messages in any broker state, or empty if their directory is unreadable. */
@@ -118,8 +118,8 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
 
     /** Returns the broker's metrics, or empty while it is stopped or starting. */
     public Optional<BrokerMetrics> metrics() {
-        Broker currentBroker = broker;
-        return currentBroker == null || state.isStarting() ? Optional.empty() : currentBroker.metrics();
+        Broker current = broker;
+        return current == null || state.isStarting() ? Optional.empty() : current.metrics();
     }
 
     @Override
@@ -137,7 +137,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         synchronized (lock) {
             startUnlessStopped();
         }
-        initialStartFuture.join();
+        initialStart.join();
     }
 
     private void startUnlessStopped() {
@@ -185,7 +185,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                 }
             }
             state.markRunning();
-            initialStartFuture.complete(true);
+            initialStart.complete(true);
         }
     }
 
@@ -206,22 +206,22 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         return true;
     }
 
-    private void closeForRestart(Broker failedBroker) throws IOException {
-        RestartReason restartReason = failedBroker.restartReason().join();
-        LOG.warn("restarting the broker: {}", restartReason.description());
+    private void closeForRestart(Broker failed) throws IOException {
+        RestartReason reason = failed.restartReason().join();
+        LOG.warn("restarting the broker: {}", reason.description());
         broker = null;
-        failedBroker.abandon();
-        dataDirectory.runWithLock(() -> directoryReset.prepareRestart(
-                restartReason, failedBroker.mergedMetadata(), failedBroker.messageCountsAtStartup()));
+        failed.abandon();
+        dataDir.runWithLock(
+                () -> directoryReset.prepareRestart(reason, failed.mergedMetadata(), failed.startupCounts()));
     }
 
     /** Restarts a running broker without a graceful shutdown, as if it had crashed. */
-    private void restart(Broker currentBroker) {
+    private void restart(Broker current) {
         synchronized (lock) {
-            if (broker == currentBroker && !isStopRequested) {
+            if (broker == current && !isStopRequested) {
                 state.markStopping();
                 MemberCommands.callUnchecked(() -> {
-                    closeForRestart(currentBroker);
+                    closeForRestart(current);
                     return true;
                 });
                 startUnlessStopped();
@@ -233,14 +233,14 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         StandbySettings settings = config.standby();
         if (settings == null) {
             state.markStarting();
-            dataDirectory.runWithLock(() -> {
+            dataDir.runWithLock(() -> {
                 ComponentSettings.dataUpgrade(config).run();
-                dataDirectory.finishReset(randomness, clock);
+                dataDir.finishReset(randomness, clock);
                 clusterJoin.findCluster();
                 directoryCheck.awaitStart();
                 clusterJoin.clearWaitReason();
             });
-            return new Broker(config, dataDirectory, setAside, faultHandler, version, tls, state::setPaused);
+            return new Broker(config, dataDir, setAside, faultHandler, version, tls, state::setPaused);
         }
         StoredVersions.requireCurrent(config.dataDirectory());
         state.markWaiting();
@@ -251,7 +251,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
         Standby.Ownership ownership = standby.awaitOwnership(this::warmUp);
         state.markStarting();
-        DataDirectory data = new DataDirectory(ownership.folder(), ownership.lease());
+        DataDirectory data = new DataDirectory(ownership.directory(), ownership.lease());
         return new Broker(config, data, setAside, faultHandler, version, tls, state::setPaused);
     }
 
@@ -262,16 +262,10 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     private void warmUp() {
         LOG.info("warming up the standby by starting on an empty directory");
         try {
-            Path tempDirectory = Files.createTempDirectory("leveret-rehearsal");
+            Path tempDir = Files.createTempDirectory("leveret-rehearsal");
             try {
                 Broker warmUpBroker = new Broker(
-                        config,
-                        new DataDirectory(tempDirectory, null),
-                        setAside,
-                        faultHandler,
-                        version,
-                        tls,
-                        isPaused -> {});
+                        config, new DataDirectory(tempDir, null), setAside, faultHandler, version, tls, isPaused -> {});
                 broker = warmUpBroker;
                 try {
                     warmUpBroker.warmUp();
@@ -280,7 +274,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
                     warmUpBroker.abandon();
                 }
             } finally {
-                FileTree.delete(tempDirectory);
+                FileTree.delete(tempDir);
             }
             LOG.info("the standby is warmed up");
         } catch (IOException | ExecutionException e) {
@@ -303,13 +297,13 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         }
         synchronized (lock) {
             isStopRequested = false;
-            Broker currentBroker = broker;
-            if (currentBroker == null) {
+            Broker current = broker;
+            if (current == null) {
                 return;
             }
             state.markStopping();
             try {
-                currentBroker.stop();
+                current.stop();
             } catch (InterruptedException e) {
                 Interruption.restore();
             }
@@ -321,10 +315,10 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     /** Stops the broker permanently, without handing over its queues. */
     void abandon() {
         isStopRequested = true;
-        initialStartFuture.complete(false);
-        Broker currentBroker = broker;
-        if (currentBroker != null) {
-            currentBroker.abandon();
+        initialStart.complete(false);
+        Broker current = broker;
+        if (current != null) {
+            current.abandon();
         }
     }
 
@@ -350,7 +344,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
 
     @Override
     public Optional<List<QueueName>> tryToLeave(Duration timeout) throws IOException, InterruptedException {
-        Broker leavingBroker = new Broker(config, dataDirectory, setAside, faultHandler, version, tls, isPaused -> {});
+        Broker leavingBroker = new Broker(config, dataDir, setAside, faultHandler, version, tls, isPaused -> {});
         state.markLeaving();
         broker = leavingBroker;
         try {

@@ -66,11 +66,11 @@ public final class NodeServer implements AutoCloseable {
                 new SystemClock(),
                 new SecureRandomness(),
                 controlTls.isRequired());
-        ReadinessMonitor readinessMonitor = resources.add(new ReadinessMonitor(process, peers, faultHandler));
+        ReadinessMonitor readiness = resources.add(new ReadinessMonitor(process, peers, faultHandler));
         ControlServer server = resources.add(new ControlServer(
                 tls == null ? address : new InetSocketAddress(loopback, 0),
                 ControlApi.servlet(process, config.secret(), new SystemClock(), new SecureRandomness(), controlTls),
-                () -> isReady && !refusesClients() && readinessMonitor.isReady()));
+                () -> isReady && !refusesClients() && readiness.isReady()));
         if (tls != null) {
             resources.add(new TlsTerminatingProxy(
                     address, new InetSocketAddress(loopback, server.port()), tls, faultHandler));

@@ -54,7 +54,7 @@ public final class SetAsideStore {
     private final Path directory;
     private final NodeClock clock;
     /** Caches the immutable descriptions, because every status request lists the directory. */
-    private Map<String, SetAsideQueue> descriptionCache = new HashMap<>();
+    private Map<String, SetAsideQueue> cache = new HashMap<>();
 
     private final BlockingThread listingThread =
             new BlockingThread("set-aside", failure -> LOG.error("cannot list the set-aside messages", failure));
@@ -80,8 +80,8 @@ public final class SetAsideStore {
     /** @param next the start of the next page */
     public record Page(List<StoredMessage> messages, Cursor next) {}
 
-    public SetAsideStore(Path dataDirectory, NodeClock clock) {
-        this.directory = dataDirectory.resolve("set-aside");
+    public SetAsideStore(Path dataDir, NodeClock clock) {
+        this.directory = dataDir.resolve("set-aside");
         this.clock = clock;
     }
 
@@ -96,12 +96,12 @@ public final class SetAsideStore {
         if (existing.isPresent()) {
             return existing.get();
         }
-        Path tempDirectory = directory.resolve(id + TEMP_SUFFIX);
+        Path tempDir = directory.resolve(id + TEMP_SUFFIX);
         cleanupLock.readLock().lock();
         try {
-            FileTree.createDirectories(tempDirectory);
-            SetAsideQueue added = write(tempDirectory, id, queue, reason, source);
-            Files.move(tempDirectory, directory.resolve(id), StandardCopyOption.ATOMIC_MOVE);
+            FileTree.createDirectories(tempDir);
+            SetAsideQueue added = write(tempDir, id, queue, reason, source);
+            Files.move(tempDir, directory.resolve(id), StandardCopyOption.ATOMIC_MOVE);
             AtomicFile.fsyncDirectory(directory);
             LOG.warn("{} are set aside: {}. Use restore_set_aside or discard_set_aside", added, reason);
             return added;
@@ -111,7 +111,7 @@ public final class SetAsideStore {
                             + Causes.describe(e),
                     e);
         } finally {
-            deleteLeftover(tempDirectory);
+            deleteLeftover(tempDir);
             cleanupLock.readLock().unlock();
         }
     }
@@ -143,13 +143,12 @@ public final class SetAsideStore {
         }
     }
 
-    private SetAsideQueue write(
-            Path tempDirectory, String id, @Nullable QueueDefinition queue, String reason, Source source)
+    private SetAsideQueue write(Path tempDir, String id, @Nullable QueueDefinition queue, String reason, Source source)
             throws IOException {
         long messages = 0;
         long bytes = 0;
         try (FileOutputStream file =
-                new FileOutputStream(tempDirectory.resolve(MESSAGES_FILE).toFile())) {
+                new FileOutputStream(tempDir.resolve(MESSAGES_FILE).toFile())) {
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file));
             for (List<StoredMessage> page = source.next(); !page.isEmpty(); page = source.next()) {
                 for (StoredMessage message : page) {
@@ -162,7 +161,7 @@ public final class SetAsideStore {
             file.getFD().sync();
         }
         SetAsideQueue description = new SetAsideQueue(id, queue, messages, bytes, clock.currentTimeMillis(), reason);
-        new AtomicFile(tempDirectory.resolve(DESCRIPTION_FILE)).write(description.encode());
+        new AtomicFile(tempDir.resolve(DESCRIPTION_FILE)).write(description.encode());
         return description;
     }
 
@@ -179,8 +178,8 @@ public final class SetAsideStore {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path path : entries) {
                 String id = path.getFileName().toString();
-                if (descriptionCache.containsKey(id)) {
-                    descriptions.put(id, descriptionCache.get(id));
+                if (cache.containsKey(id)) {
+                    descriptions.put(id, cache.get(id));
                 } else if (!id.contains(".") && FileTree.isDirectory(path)) {
                     readDescription(id).ifPresent(queue -> descriptions.put(id, queue));
                 }
@@ -188,7 +187,7 @@ public final class SetAsideStore {
         } catch (NoSuchFileException e) {
             return List.of();
         }
-        descriptionCache = descriptions;
+        cache = descriptions;
         return descriptions.values().stream()
                 .sorted(Comparator.comparingLong(SetAsideQueue::sinceMillis).thenComparing(SetAsideQueue::id))
                 .toList();
@@ -220,7 +219,7 @@ public final class SetAsideStore {
         try {
             return new AtomicFile(file).read().map(bytes -> SetAsideQueue.decode(id, bytes));
         } catch (CodecException e) {
-            String unknown = e.unknown();
+            String unknown = e.unsupported();
             if (unknown != null) {
                 throw new UnknownFormatException(file, unknown);
             }
@@ -292,7 +291,7 @@ public final class SetAsideStore {
         Path discarded = directory.resolve(queue.id() + DISCARDED_SUFFIX);
         FileTree.delete(discarded);
         Files.move(directory.resolve(queue.id()), discarded, StandardCopyOption.ATOMIC_MOVE);
-        descriptionCache.remove(queue.id());
+        cache.remove(queue.id());
         AtomicFile.fsyncDirectory(directory);
         FileTree.delete(discarded);
     }

@@ -41,17 +41,17 @@ final class EpochDirectory {
     private static final List<String> DATA_ENTRIES = List.of(IDENTITY, METADATA, JOURNAL);
     private static final int MAX_ATTEMPTS = 20;
 
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final Lease lease;
 
-    EpochDirectory(Path dataDirectory, Lease lease) {
-        this.dataDirectory = dataDirectory;
+    EpochDirectory(Path dataDir, Lease lease) {
+        this.dataDir = dataDir;
         this.lease = lease;
     }
 
     /** Whether the data directory contains an epoch directory, which means that it is used with a standby. */
-    static boolean existsIn(Path dataDirectory) throws IOException {
-        return newestEpochPath(dataDirectory) != null;
+    static boolean existsIn(Path dataDir) throws IOException {
+        return newestEpochDir(dataDir) != null;
     }
 
     /**
@@ -60,11 +60,11 @@ final class EpochDirectory {
      * @throws IOException also if a node without a standby is using the data
      */
     Path create() throws IOException {
-        if (existsIn(dataDirectory)) {
+        if (existsIn(dataDir)) {
             return takeOver();
         }
         // A node without a standby keeps its data and its lock directly in the data directory.
-        DirectoryLock lock = DirectoryLock.acquire(dataDirectory);
+        DirectoryLock lock = DirectoryLock.acquire(dataDir);
         try {
             return takeOver();
         } finally {
@@ -73,37 +73,36 @@ final class EpochDirectory {
     }
 
     private Path takeOver() throws IOException {
-        Path epochPath = dataDirectory.resolve(EpochNames.format(PREFIX, lease.epoch()));
-        for (int attempt = 1; !tryCreate(epochPath); attempt++) {
+        Path epochDir = dataDir.resolve(EpochNames.format(PREFIX, lease.epoch()));
+        for (int attempt = 1; !tryCreate(epochDir); attempt++) {
             if (attempt == MAX_ATTEMPTS) {
-                throw new IOException("another process still writes to " + dataDirectory);
+                throw new IOException("another process still writes to " + dataDir);
             }
             LOG.info("the data directory changed during the takeover; retrying");
         }
         deleteEarlierEpochs();
-        return epochPath;
+        return epochDir;
     }
 
     /** Tries to create the directory. Returns false if the previous owner modified the data in the meantime. */
-    private boolean tryCreate(Path epochPath) throws IOException {
-        Path staging = epochPath.resolveSibling(epochPath.getFileName() + STAGING_SUFFIX);
+    private boolean tryCreate(Path epochDir) throws IOException {
+        Path staging = epochDir.resolveSibling(epochDir.getFileName() + STAGING_SUFFIX);
         FileTree.delete(staging);
         Files.createDirectory(staging);
-        Path previousEpochPath = newestEpochPath(dataDirectory);
-        Path source = previousEpochPath == null ? dataDirectory : previousEpochPath;
+        Path previous = newestEpochDir(dataDir);
+        Path source = previous == null ? dataDir : previous;
         try {
-            TreeMap<String, String> initialFingerprint = fingerprint(source);
+            TreeMap<String, String> before = fingerprint(source);
             populate(staging, source);
-            if (!initialFingerprint.equals(fingerprint(source))
-                    || !Objects.equals(previousEpochPath, newestEpochPath(dataDirectory))) {
+            if (!before.equals(fingerprint(source)) || !Objects.equals(previous, newestEpochDir(dataDir))) {
                 return false;
             }
         } catch (NoSuchFileException | UncheckedIOException e) {
             return false;
         }
         lease.checkDurable();
-        Files.move(staging, epochPath, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncDirectory(dataDirectory);
+        Files.move(staging, epochDir, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncDirectory(dataDir);
         return true;
     }
 
@@ -118,8 +117,8 @@ final class EpochDirectory {
         AtomicFile.fsyncDirectory(target);
     }
 
-    private static @Nullable Path newestEpochPath(Path dataDirectory) throws IOException {
-        return list(dataDirectory).stream()
+    private static @Nullable Path newestEpochDir(Path dataDir) throws IOException {
+        return list(dataDir).stream()
                 .filter(path -> EpochNames.parse(PREFIX, path) > 0)
                 .max(Comparator.comparingLong(path -> EpochNames.parse(PREFIX, path)))
                 .orElse(null);
@@ -153,7 +152,7 @@ final class EpochDirectory {
 
     /** Deletes the data of earlier owners. Anything that cannot be deleted now is left for the next owner. */
     private void deleteEarlierEpochs() throws IOException {
-        for (Path path : list(dataDirectory)) {
+        for (Path path : list(dataDir)) {
             String name = path.getFileName().toString();
             long epoch = EpochNames.parse(PREFIX, Path.of(name.replace(STAGING_SUFFIX, "")));
             if ((epoch > 0 && epoch < lease.epoch()) || DATA_ENTRIES.contains(name)) {

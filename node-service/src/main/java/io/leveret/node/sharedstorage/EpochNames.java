@@ -14,7 +14,7 @@ final class EpochNames {
     static long parse(String prefix, Path file) {
         String name = file.getFileName().toString();
         String digits = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
-        boolean isNumber = !digits.isEmpty() && digits.chars().allMatch(each -> each >= '0' && each <= '9');
+        boolean isNumber = !digits.isEmpty() && digits.chars().allMatch(c -> c >= '0' && c <= '9');
         return isNumber ? Long.parseLong(digits) : 0;
     }
 }

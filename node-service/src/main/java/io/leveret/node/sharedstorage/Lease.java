@@ -51,33 +51,33 @@ public final class Lease implements WriteLease, AutoCloseable {
     private volatile @Nullable Worker worker;
     private @Nullable Worker watchdog;
 
-    /** @param acquiredAtNanos the monotonic time just before the file was created */
+    /** @param acquiredAt the monotonic time just before the file was created */
     private Lease(
             LeaseFiles files,
             FileChannel file,
             long epoch,
             StandbySettings settings,
-            Environment environment,
-            long acquiredAtNanos) {
+            Environment env,
+            long acquiredAt) {
         this.files = files;
         this.file = file;
         this.epoch = epoch;
         this.settings = settings;
-        this.clock = environment.clock();
-        this.faultHandler = environment.faultHandler();
+        this.clock = env.clock();
+        this.faultHandler = env.faultHandler();
         this.leaseNanos = settings.lease().toNanos();
-        this.expiresAtNanos = acquiredAtNanos + leaseNanos;
-        this.nextRenewalNanos = acquiredAtNanos;
+        this.expiresAtNanos = acquiredAt + leaseNanos;
+        this.nextRenewalNanos = acquiredAt;
     }
 
     record Environment(NodeClock clock, FaultHandler faultHandler) {}
 
     /** Acquires a new epoch's lease, or returns null if another process won. {@link #start} begins renewals. */
-    static @Nullable Lease tryAcquire(LeaseFiles files, long epoch, StandbySettings settings, Environment environment)
+    static @Nullable Lease tryAcquire(LeaseFiles files, long epoch, StandbySettings settings, Environment env)
             throws IOException {
-        long acquiredAtNanos = environment.clock().nanoTime();
+        long acquiredAt = env.clock().nanoTime();
         FileChannel file = files.tryCreate(epoch);
-        return file == null ? null : new Lease(files, file, epoch, settings, environment, acquiredAtNanos);
+        return file == null ? null : new Lease(files, file, epoch, settings, env, acquiredAt);
     }
 
     /** Starts the expiry watchdog, and renews the lease until the thread that writes the data takes over renewal. */
@@ -117,19 +117,19 @@ public final class Lease implements WriteLease, AutoCloseable {
 
     private void completePendingChecks() {
         List<CompletableFuture<@Nullable Void>> batch = new ArrayList<>();
-        for (CompletableFuture<@Nullable Void> future = pendingChecks.poll();
-                future != null;
-                future = pendingChecks.poll()) {
-            batch.add(future);
+        for (CompletableFuture<@Nullable Void> check = pendingChecks.poll();
+                check != null;
+                check = pendingChecks.poll()) {
+            batch.add(check);
         }
         if (batch.isEmpty()) {
             return;
         }
         try {
             checkDurable();
-            batch.forEach(future -> future.complete(null));
+            batch.forEach(check -> check.complete(null));
         } catch (IOException e) {
-            batch.forEach(future -> future.completeExceptionally(e));
+            batch.forEach(check -> check.completeExceptionally(e));
         }
     }
 

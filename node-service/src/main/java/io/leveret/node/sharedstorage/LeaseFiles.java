@@ -66,9 +66,9 @@ final class LeaseFiles {
             return null;
         }
         AtomicFile.fsyncDirectory(directory);
-        for (long each : epochs()) {
-            if (each <= epoch - RETAINED_EPOCHS) {
-                Files.deleteIfExists(path(each));
+        for (long oldEpoch : epochs()) {
+            if (oldEpoch <= epoch - RETAINED_EPOCHS) {
+                Files.deleteIfExists(path(oldEpoch));
             }
         }
         return file;

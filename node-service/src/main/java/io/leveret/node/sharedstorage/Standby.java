@@ -22,28 +22,28 @@ public final class Standby {
     /**
      * Ownership of the data directory, valid as long as the lease is held.
      *
-     * @param folder the data of this epoch
+     * @param directory the data of this epoch
      * @param lease must be closed after the last write
      */
-    public record Ownership(Path folder, Lease lease) {}
+    public record Ownership(Path directory, Lease lease) {}
 
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final StandbySettings settings;
     private final NodeClock clock;
     private final FaultHandler faultHandler;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /** @param dataDirectory the data directory, which must already exist */
-    public Standby(Path dataDirectory, StandbySettings settings, NodeClock clock, FaultHandler faultHandler) {
-        this.dataDirectory = dataDirectory;
+    /** @param dataDir the data directory, which must already exist */
+    public Standby(Path dataDir, StandbySettings settings, NodeClock clock, FaultHandler faultHandler) {
+        this.dataDir = dataDir;
         this.settings = settings;
         this.clock = clock;
         this.faultHandler = faultHandler;
     }
 
     /** Whether the directory is used with a standby. */
-    public static boolean isSharedDirectory(Path dataDirectory) throws IOException {
-        return FileTree.isDirectory(dataDirectory) && EpochDirectory.existsIn(dataDirectory);
+    public static boolean isSharedDirectory(Path dataDir) throws IOException {
+        return FileTree.isDirectory(dataDir) && EpochDirectory.existsIn(dataDir);
     }
 
     /**
@@ -54,33 +54,33 @@ public final class Standby {
      * @throws IllegalStateException if {@link #stop} was called
      */
     public Ownership awaitOwnership(Runnable warmUp) throws IOException, InterruptedException {
-        if (!FileTree.isDirectory(dataDirectory)) {
+        if (!FileTree.isDirectory(dataDir)) {
             throw new IOException(
-                    "the data directory " + dataDirectory + " does not exist. Check that the shared storage is mounted."
+                    "the data directory " + dataDir + " does not exist. Check that the shared storage is mounted."
                             + " For a new node, create the directory there");
         }
-        LeaseFiles files = new LeaseFiles(dataDirectory);
-        LeaseExpiryDetector expiryDetector = new LeaseExpiryDetector(
+        LeaseFiles files = new LeaseFiles(dataDir);
+        LeaseExpiryDetector detector = new LeaseExpiryDetector(
                 settings.lease().toNanos(), settings.margin().toNanos());
         long lastLoggedEpoch = -1;
         while (true) {
             long readStartNanos = clock.nanoTime();
             long epoch = files.newestEpoch();
             String content = files.read(epoch);
-            if (epoch == 0 || expiryDetector.checkExpired(epoch, content, readStartNanos, clock.nanoTime())) {
+            if (epoch == 0 || detector.checkExpired(epoch, content, readStartNanos, clock.nanoTime())) {
                 Lease lease = Lease.tryAcquire(files, epoch + 1, settings, new Lease.Environment(clock, faultHandler));
                 if (lease != null) {
                     return takeOwnership(lease);
                 }
             } else if (epoch != lastLoggedEpoch) {
-                LOG.info("waiting for {}, which another process owns: {}", dataDirectory, content.strip());
+                LOG.info("waiting for {}, which another process owns: {}", dataDir, content.strip());
                 if (lastLoggedEpoch < 0) {
                     warmUp.run();
                 }
                 lastLoggedEpoch = epoch;
             }
             if (stopped.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("stopped while it waited for " + dataDirectory);
+                throw new IllegalStateException("stopped while it waited for " + dataDir);
             }
         }
     }
@@ -89,9 +89,9 @@ public final class Standby {
         @Nullable Ownership ownership = null;
         try {
             lease.start();
-            LOG.info("this process owns {} in epoch {}", dataDirectory, lease.epoch());
-            Path directory = new EpochDirectory(dataDirectory, lease).create();
-            ownership = new Ownership(directory, lease);
+            LOG.info("this process owns {} in epoch {}", dataDir, lease.epoch());
+            Path epochDir = new EpochDirectory(dataDir, lease).create();
+            ownership = new Ownership(epochDir, lease);
             return ownership;
         } finally {
             if (ownership == null) {

@@ -21,15 +21,15 @@ record ConnectParameters(String version, long sendMillis, long receiveMillis) {
     private static final long MIN_HEARTBEAT_MILLIS = 1_000;
     private static final Pattern HEARTBEAT_PATTERN = Pattern.compile(" *([0-9]{1,10}) *, *([0-9]{1,10}) *");
 
-    static ConnectParameters negotiate(Frame connectFrame) {
-        String acceptedVersions = connectFrame.headers().getOrDefault("accept-version", OLDEST_VERSION);
+    static ConnectParameters negotiate(Frame frame) {
+        String acceptedVersions = frame.headers().getOrDefault("accept-version", OLDEST_VERSION);
         String version = Stream.of(acceptedVersions.split(",", -1))
                 .map(String::strip)
                 .filter(VERSIONS::contains)
                 .max(Comparator.naturalOrder())
                 .orElseThrow(() -> StompException.fatal(
                         "Version mismatch", "Supported versions are " + String.join(",", VERSIONS)));
-        Matcher matcher = HEARTBEAT_PATTERN.matcher(connectFrame.headers().getOrDefault("heart-beat", "0,0"));
+        Matcher matcher = HEARTBEAT_PATTERN.matcher(frame.headers().getOrDefault("heart-beat", "0,0"));
         if (!matcher.matches()) {
             throw StompException.fatal(
                     "Bad CONNECT", "'heart-beat' must be two numbers of milliseconds, such as 10000,10000.");

@@ -108,11 +108,11 @@ record Destination(Kind kind, String exchange, String key) {
 
     private static String escape(String name) {
         StringBuilder escaped = new StringBuilder(name.length());
-        for (byte each : name.getBytes(StandardCharsets.UTF_8)) {
-            if (each < ' ' || each == '/' || each == '%') {
-                escaped.append('%').append(HEX.toHexDigits(each));
+        for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
+            if (b < ' ' || b == '/' || b == '%') {
+                escaped.append('%').append(HEX.toHexDigits(b));
             } else {
-                escaped.append((char) each);
+                escaped.append((char) b);
             }
         }
         return escaped.toString();

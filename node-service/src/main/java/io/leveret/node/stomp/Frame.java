@@ -60,12 +60,12 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
     }
 
     /**
-     * Checks that a name or id fits into an AMQP short string. {@code description} describes it in the error message.
+     * Checks that a name or id fits into an AMQP short string. {@code label} describes it in the error message.
      */
-    static String requireShortString(String description, String text) {
+    static String requireShortString(String label, String text) {
         if (!ShortString.fits(text)) {
             throw StompException.nonFatal(
-                    "Invalid header", description + " is longer than " + ShortString.BYTES_MAX + " bytes.");
+                    "Invalid header", label + " is longer than " + ShortString.BYTES_MAX + " bytes.");
         }
         return text;
     }

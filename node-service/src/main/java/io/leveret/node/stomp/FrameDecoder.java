@@ -29,7 +29,7 @@ final class FrameDecoder implements IncomingBodies.BodyListener {
 
     private static final int MAX_COMMAND_LENGTH = 32;
     private static final byte[] EMPTY = new byte[0];
-    private static final ByteProcessor FIND_LINE_END = each -> each != '\n' && each != 0;
+    private static final ByteProcessor FIND_LINE_END = b -> b != '\n' && b != 0;
 
     private final Listener listener;
     private final BodyAllocator allocator;

@@ -13,7 +13,7 @@ final class FrameOutput {
     private static final byte[] NO_BODY = new byte[0];
 
     /** As in RabbitMQ, a line feed follows the NUL. */
-    private static final byte[] FRAME_TERMINATOR = {0, '\n'};
+    private static final byte[] TERMINATOR = {0, '\n'};
 
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -64,10 +64,10 @@ final class FrameOutput {
         }
         byte[] headerBytes = headers.toBytes(body.length);
         if (body.length < SendBuffer.LARGE_BODY_BYTES) {
-            int bytes = headerBytes.length + body.length + FRAME_TERMINATOR.length;
+            int bytes = headerBytes.length + body.length + TERMINATOR.length;
             ByteBuf target = out.openBuffer(Framing.MAX_HEADER_BYTES + bytes);
             framing.writeHeader(target, framing.opcode(body), bytes, true);
-            target.writeBytes(headerBytes).writeBytes(body).writeBytes(FRAME_TERMINATOR);
+            target.writeBytes(headerBytes).writeBytes(body).writeBytes(TERMINATOR);
         } else {
             ByteBuf target = out.openBuffer();
             framing.writeHeader(target, framing.opcode(body), headerBytes.length, false);
@@ -81,9 +81,8 @@ final class FrameOutput {
     private int writeChunk(ByteBuf target, byte[] body, int offset) {
         int length = Math.min(CHUNK_BYTES, body.length - offset);
         boolean isLast = offset + length == body.length;
-        framing.writeHeader(
-                target, Framing.CONTINUATION_OPCODE, isLast ? length + FRAME_TERMINATOR.length : length, isLast);
-        target.writeBytes(body, offset, length).writeBytes(FRAME_TERMINATOR, 0, isLast ? FRAME_TERMINATOR.length : 0);
+        framing.writeHeader(target, Framing.CONTINUATION_OPCODE, isLast ? length + TERMINATOR.length : length, isLast);
+        target.writeBytes(body, offset, length).writeBytes(TERMINATOR, 0, isLast ? TERMINATOR.length : 0);
         return offset + length;
     }
 

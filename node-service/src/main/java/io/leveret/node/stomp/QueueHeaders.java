@@ -34,16 +34,16 @@ final class QueueHeaders {
         boolean isDurable = frame.booleanHeader("durable", frame.booleanHeader("persistent", isShared));
         boolean isExclusive = isShared ? !isDurable : kind == Destination.Kind.EXCHANGE;
         Map<String, Object> arguments = new HashMap<>();
-        for (String each : NUMERIC_ARGUMENTS) {
-            Long number = frame.longHeader(each, Long.MIN_VALUE, Long.MAX_VALUE);
+        for (String argument : NUMERIC_ARGUMENTS) {
+            Long number = frame.longHeader(argument, Long.MIN_VALUE, Long.MAX_VALUE);
             if (number != null) {
-                arguments.put(each, number);
+                arguments.put(argument, number);
             }
         }
-        for (String each : STRING_ARGUMENTS) {
-            String text = frame.header(each);
+        for (String argument : STRING_ARGUMENTS) {
+            String text = frame.header(argument);
             if (text != null) {
-                arguments.put(each, text);
+                arguments.put(argument, text);
             }
         }
         return new QueueDeclaration(
@@ -77,8 +77,8 @@ final class QueueHeaders {
     static String durableName(String key, String id) {
         ByteArrayOutputStream term = new ByteArrayOutputStream();
         term.writeBytes(TUPLE_PREFIX);
-        for (String each : List.of(key, id)) {
-            byte[] bytes = each.getBytes(StandardCharsets.UTF_8);
+        for (String text : List.of(key, id)) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             if (bytes.length == 0) {
                 term.write(EMPTY_STRING_TAG);
             } else {

@@ -11,7 +11,7 @@ final class SendFrameHandler {
     private final Session session;
     private final StompConfig config;
     private final ChannelPublisher publisher;
-    private final PublisherBlocker publisherBlock;
+    private final PublisherBlocker blocker;
     private final SharedQueues sharedQueues;
     private final Subscriptions subscriptions;
     private final Transactions transactions;
@@ -21,7 +21,7 @@ final class SendFrameHandler {
             Session session,
             StompConfig config,
             ChannelPublisher publisher,
-            PublisherBlocker publisherBlock,
+            PublisherBlocker blocker,
             SharedQueues sharedQueues,
             Subscriptions subscriptions,
             Transactions transactions,
@@ -29,7 +29,7 @@ final class SendFrameHandler {
         this.session = session;
         this.config = config;
         this.publisher = publisher;
-        this.publisherBlock = publisherBlock;
+        this.blocker = blocker;
         this.sharedQueues = sharedQueues;
         this.subscriptions = subscriptions;
         this.transactions = transactions;
@@ -55,23 +55,23 @@ final class SendFrameHandler {
 
     /** A transactional message is routed at commit, but validated now, so that no commit fails halfway. */
     private void send(Destination destination, Frame frame, Message message, boolean isTransactional) {
-        publisherBlock.onPublishStarted();
-        CompletionStage<Void> unblocked = publisherBlock.whenUnblocked();
+        blocker.onPublishStarted();
+        CompletionStage<Void> unblocked = blocker.whenUnblocked();
         if (unblocked != null) {
             session.await(
                     unblocked,
                     ignored -> session.runAuthorized(() -> send(destination, frame, message, isTransactional)));
             return;
         }
-        ChannelPublisher.IncomingPublish incomingPublish = new ChannelPublisher.IncomingPublish(message, false, false);
+        ChannelPublisher.IncomingPublish publish = new ChannelPublisher.IncomingPublish(message, false, false);
         sharedQueues.ensureDeclared(
                 destination,
                 frame,
-                () -> publisher.admit(incomingPublish, routed -> {
+                () -> publisher.admit(publish, routed -> {
                     if (isTransactional) {
                         transactions.holdSend(frame, () -> send(destination, frame, message, false));
                     } else {
-                        publisher.dispatch(incomingPublish, routed);
+                        publisher.dispatch(publish, routed);
                         receipts.onSend(
                                 frame.headers().getOrDefault(Frame.DESTINATION, ""), frame.header(Frame.RECEIPT));
                     }

@@ -30,11 +30,11 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     private static final Logger LOG = LoggerFactory.getLogger(StompChannel.class);
 
     /** Maximum time for which a fatal ERROR waits for the preceding RECEIPTs. */
-    private static final long ERROR_FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ConnectionContext context;
     private final StompConfig config;
-    private final ConnectParameters connectParameters;
+    private final ConnectParameters params;
     private final FrameOutput out;
     private final Host host;
     private final String id;
@@ -78,12 +78,12 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
             ConnectionContext context,
             ConnectionRegistry registry,
             StompConfig config,
-            ConnectParameters connectParameters,
+            ConnectParameters params,
             FrameOutput out,
             Host host) {
         this.context = context;
         this.config = config;
-        this.connectParameters = connectParameters;
+        this.params = params;
         this.out = out;
         this.host = host;
         id = context.vhost().generateName("session");
@@ -114,12 +114,12 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     void offer(Frame frame) {
-        commands.offer(connectParameters.normalise(frame), frame.memoryBytes());
+        commands.offer(params.normalise(frame), frame.memoryBytes());
     }
 
     boolean isDestinationStalled(Frame partialFrame) {
         try {
-            Frame frame = connectParameters.normalise(partialFrame);
+            Frame frame = params.normalise(partialFrame);
             return channel.publisher()
                     .isDestinationStalled(
                             MessageHeaders.toMessage(Destination.of(frame, config.topicExchange()), frame));
@@ -196,7 +196,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         if (commands.isOpen()) {
             commands.close();
             timer.cancel();
-            timer = context.executor().schedule(() -> host.close(error), ERROR_FLUSH_TIMEOUT_NANOS);
+            timer = context.executor().schedule(() -> host.close(error), FLUSH_TIMEOUT_NANOS);
             receipts.enqueue(0, () -> host.close(error));
         }
     }
@@ -207,12 +207,11 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     private void checkTimeouts() {
-        BrokerException timeoutError =
-                channel.consumers().timeouts().checkForTimeout(number(), config.settleTimeoutMillis());
-        if (timeoutError == null) {
+        BrokerException error = channel.consumers().timeouts().checkForTimeout(number(), config.settleTimeoutMillis());
+        if (error == null) {
             scheduleTimeoutCheck();
         } else {
-            fail(StompException.of(timeoutError));
+            fail(StompException.of(error));
         }
     }
 
@@ -223,7 +222,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
 
     @Override
     public String version() {
-        return connectParameters.version();
+        return params.version();
     }
 
     @Override

@@ -55,7 +55,7 @@ final class StompConnection extends ClientConnection
 
     private State state = State.NEW;
     private String mechanism = "PLAIN";
-    private ConnectParameters connectParameters = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
+    private ConnectParameters params = new ConnectParameters(ConnectParameters.OLDEST_VERSION, 0, 0);
     private boolean shouldSendConnected;
     private int preLoginBytes;
     private boolean isWaitingForLogin;
@@ -135,9 +135,9 @@ final class StompConnection extends ClientConnection
         if (channel != null) {
             channel.offer(frame);
         } else if (state == State.NEW) {
-            connectParameters = ConnectParameters.negotiate(frame);
+            params = ConnectParameters.negotiate(frame);
             shouldSendConnected = true;
-            logIn(connectParameters.normalise(frame));
+            logIn(params.normalise(frame));
         } else {
             preLoginFrames.add(frame);
         }
@@ -156,22 +156,22 @@ final class StompConnection extends ClientConnection
     @Override
     public void onMalformedFrame(StompException error) {
         decoder.close();
-        StompChannel currentChannel = channel;
-        if (currentChannel == null) {
+        StompChannel current = channel;
+        if (current == null) {
             close(error);
         } else {
-            currentChannel.afterFrames(() -> currentChannel.fail(error));
+            current.afterFrames(() -> current.fail(error));
         }
     }
 
-    private void logIn(Frame connectFrame) {
+    private void logIn(Frame frame) {
         state = State.LOGGING_IN;
-        setProtocolNames(Transport.names(transport.name(), connectParameters.version()));
-        Map<String, String> headers = transport.ignoresLogin() ? Map.of() : connectFrame.headers();
+        setProtocolNames(Transport.names(transport.name(), params.version()));
+        Map<String, String> headers = transport.ignoresLogin() ? Map.of() : frame.headers();
         StompConfig.Passcode defaults = transport.defaultLogin();
         String user = headers.getOrDefault("login", defaults == null ? null : defaults.login());
         String passcode = headers.getOrDefault("passcode", defaults == null ? null : defaults.passcode());
-        String vhost = connectFrame.headers().getOrDefault("host", config.defaultVhost());
+        String vhost = frame.headers().getOrDefault("host", config.defaultVhost());
         if (!headers.containsKey("login") && !transport.certificateUser().isEmpty()) {
             mechanism = "EXTERNAL";
             authenticate(transport.certificateUser(), null, vhost);
@@ -202,7 +202,7 @@ final class StompConnection extends ClientConnection
     }
 
     @Override
-    public void refuse(ClientLogin.RejectionReason kind, String reason) {
+    public void refuse(ClientLogin.Rejection kind, String reason) {
         // Many clients send the server's host name in this header, as the specification suggests.
         String hint = reason.endsWith(" not found") ? ". The header 'host' names the virtual host" : "";
         close(StompException.fatal(BAD_CONNECT, reason + hint));
@@ -216,7 +216,7 @@ final class StompConnection extends ClientConnection
     @Override
     protected void onOpened(ConnectionContext context) {
         state = State.RUNNING;
-        channel = new StompChannel(context, registry, config, connectParameters, out, this);
+        channel = new StompChannel(context, registry, config, params, out, this);
     }
 
     private void onAdmitted(Login login, VirtualHost vhost) {
@@ -238,12 +238,12 @@ final class StompConnection extends ClientConnection
             out.send(new FrameHeaderEncoder("CONNECTED")
                     .add("server", config.server())
                     .add("session", sessionId)
-                    .add("heart-beat", connectParameters.sendMillis() + "," + connectParameters.receiveMillis())
-                    .add("version", connectParameters.version()));
+                    .add("heart-beat", params.sendMillis() + "," + params.receiveMillis())
+                    .add("version", params.version()));
         }
         if (isRunning()) {
-            long receiveMillis = connectParameters.receiveMillis();
-            startHeartbeats(TimeUnit.MILLISECONDS.toNanos(connectParameters.sendMillis()), out::sendHeartbeat, null);
+            long receiveMillis = params.receiveMillis();
+            startHeartbeats(TimeUnit.MILLISECONDS.toNanos(params.sendMillis()), out::sendHeartbeat, null);
             startHeartbeats(
                     TimeUnit.MILLISECONDS.toNanos(receiveMillis),
                     () -> {},
@@ -349,7 +349,7 @@ final class StompConnection extends ClientConnection
 
     @Override
     protected ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
-        long heartbeatMillis = Math.max(connectParameters.sendMillis(), connectParameters.receiveMillis());
+        long heartbeatMillis = Math.max(params.sendMillis(), params.receiveMillis());
         return new ConnectionStatistics.NegotiatedParameters(
                 mechanism, CLIENT_PROPERTIES, 1, maxBodyBytes, (int) TimeUnit.MILLISECONDS.toSeconds(heartbeatMillis));
     }

@@ -93,8 +93,8 @@ final class StompSubscription implements ChannelContext.DeliveryWriter {
     /** Settles a delivery and, in {@code client} mode, all earlier deliveries of this subscription only. */
     void settle(long tag, LongConsumer settleOne) {
         if (unsettled.contains(tag)) {
-            for (long each = unsettled.remove(); each != tag; each = unsettled.remove()) {
-                settleOne.accept(each);
+            for (long earlier = unsettled.remove(); earlier != tag; earlier = unsettled.remove()) {
+                settleOne.accept(earlier);
             }
         }
         settleOne.accept(tag);

@@ -36,7 +36,7 @@ final class Subscriptions {
     private final Map<String, ActiveSubscription> byTag = new HashMap<>();
 
     /** Cancelled subscriptions in {@code client} mode, by the tags of their unsettled deliveries. */
-    private final Map<Long, StompSubscription> cancelledByDeliveryTag = new HashMap<>();
+    private final Map<Long, StompSubscription> cancelled = new HashMap<>();
 
     /** A queue with a generated name and no consumer yet. Nothing else would delete it, so it is deleted on close. */
     private @Nullable String unconsumedQueue;
@@ -80,16 +80,13 @@ final class Subscriptions {
         Map<String, @Nullable Object> arguments = consumerArguments(frame);
         Long prefetch = frame.longHeader("prefetch-count", 0, MAX_PREFETCH);
         StompSubscription subscription = new StompSubscription(session, out, tag, frame.header("id"), source, mode);
-        BiConsumer<String, Runnable> consume = (queue, continuation) -> {
+        BiConsumer<String, Runnable> consume = (queue, next) -> {
             if (prefetch != null) {
                 consumers.setConsumerPrefetch(
                         prefetch.intValue()); // as in RabbitMQ, this also applies to later subscriptions
             }
             boolean isNoAck = mode == StompSubscription.AckMode.AUTO;
-            consume(
-                    subscription,
-                    new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments),
-                    continuation);
+            consume(subscription, new ChannelConsumers.ConsumeRequest(queue, tag, isNoAck, false, arguments), next);
         };
         if (source.needsDedicatedQueue()) {
             subscribeToDedicatedQueue(source, frame, consume);
@@ -103,14 +100,13 @@ final class Subscriptions {
         String fixedName = QueueHeaders.fixedName(source, frame);
         String name = fixedName == null ? context.vhost().generateName(QueueHeaders.NAME_PREFIX) : fixedName;
         QueueDeclaration declaration = QueueHeaders.declaration(name, source.kind(), frame);
-        Consumer<Runnable> bind =
-                continuation -> queues.bind(name, source.exchange(), source.key(), Map.of(), continuation);
+        Consumer<Runnable> bind = next -> queues.bind(name, source.exchange(), source.key(), Map.of(), next);
         Runnable onDone = () -> session.completeFrame(frame);
         session.runAuthorized(() -> {
             // Check permissions first, so that a refused subscription does not leave a queue behind.
-            context.permissionChecker()
+            context.permissions()
                     .checkBind(context.queueName(name), context.exchangeName(source.exchange()), source.key());
-            context.permissionChecker().checkReadQueue(context.queueName(name));
+            context.permissions().checkReadQueue(context.queueName(name));
             queues.declare(declaration, declared -> {
                 unconsumedQueue = fixedName == null ? name : null;
                 if (isClosed) {
@@ -127,13 +123,12 @@ final class Subscriptions {
         });
     }
 
-    private void consume(
-            StompSubscription subscription, ChannelConsumers.ConsumeRequest request, Runnable continuation) {
+    private void consume(StompSubscription subscription, ChannelConsumers.ConsumeRequest request, Runnable next) {
         session.runAuthorized(() -> {
             byTag.put(request.tag(), new ActiveSubscription(subscription, request.queue()));
             consumers.consume(request, tag -> {
                 unconsumedQueue = null;
-                continuation.run();
+                next.run();
             });
         });
     }
@@ -152,11 +147,11 @@ final class Subscriptions {
     }
 
     /** Finds or creates the queue for {@code reply-to:/temp-queue/T}, and subscribes to it under that id. */
-    void ensureReplyQueue(String id, Consumer<String> continuation) {
+    void ensureReplyQueue(String id, Consumer<String> next) {
         String tag = Frame.requireShortString("'reply-to'", ID_TAG_PREFIX + id);
         ActiveSubscription existing = byTag.get(tag);
         if (existing != null) {
-            continuation.accept(existing.queue());
+            next.accept(existing.queue());
             return;
         }
         String name = context.vhost().generateName("amq.gen");
@@ -166,7 +161,7 @@ final class Subscriptions {
                 declared -> consume(
                         new StompSubscription(session, out, tag, id, queue, StompSubscription.AckMode.AUTO),
                         new ChannelConsumers.ConsumeRequest(name, tag, true, false, Map.of()),
-                        () -> continuation.accept(name)));
+                        () -> next.accept(name)));
     }
 
     void unsubscribe(Frame frame) {
@@ -181,12 +176,12 @@ final class Subscriptions {
                             + frame.header(headerName) + "'\" not found.");
         }
         StompSubscription subscription = active.subscription();
-        boolean shouldDeleteQueue =
+        boolean shouldDelete =
                 subscription.destination().kind() == Destination.Kind.TOPIC && QueueHeaders.isDurable(frame);
         consumers.cancel(tag, () -> {
             byTag.remove(tag);
-            subscription.unsettled().forEach(each -> cancelledByDeliveryTag.put(each, subscription));
-            if (shouldDeleteQueue) {
+            subscription.unsettled().forEach(deliveryTag -> cancelled.put(deliveryTag, subscription));
+            if (shouldDelete) {
                 queues.delete(active.queue(), false, false, count -> session.completeFrame(frame));
             } else {
                 session.completeFrame(frame);
@@ -224,20 +219,19 @@ final class Subscriptions {
                     "Missing header", '"' + frame.command() + "\" must include the \"" + header + "\" header");
         }
         // Search from the end, because the subscription id may also contain the separator.
-        int lastSeparator = messageId.lastIndexOf(StompSubscription.SEPARATOR);
-        int consumerTagEnd = messageId.lastIndexOf(
-                StompSubscription.SEPARATOR, lastSeparator - StompSubscription.SEPARATOR.length());
-        long deliveryTag = consumerTagEnd < 0
-                ? 0
-                : parseNumber(messageId.substring(lastSeparator + StompSubscription.SEPARATOR.length()));
+        int separator = messageId.lastIndexOf(StompSubscription.SEPARATOR);
+        int tagEnd =
+                messageId.lastIndexOf(StompSubscription.SEPARATOR, separator - StompSubscription.SEPARATOR.length());
+        long deliveryTag =
+                tagEnd < 0 ? 0 : parseNumber(messageId.substring(separator + StompSubscription.SEPARATOR.length()));
         if (deliveryTag <= 0) {
             throw StompException.nonFatal(
                     "Invalid header", '"' + frame.command() + "\" must include a valid \"" + header + "\" header");
         }
-        ActiveSubscription active = byTag.get(messageId.substring(0, consumerTagEnd));
+        ActiveSubscription active = byTag.get(messageId.substring(0, tagEnd));
         // Check the session id, because after a reconnect the same number refers to another message.
         if ((active == null && !consumers.isUnsettled(deliveryTag))
-                || !messageId.startsWith(session.id(), consumerTagEnd + StompSubscription.SEPARATOR.length())) {
+                || !messageId.startsWith(session.id(), tagEnd + StompSubscription.SEPARATOR.length())) {
             throw StompException.nonFatal(
                     "Subscription not found", "Message with id \"" + messageId + "\" has no subscription");
         }
@@ -254,12 +248,11 @@ final class Subscriptions {
 
     /** As in AMQP, a delivery can still be settled after its subscription was cancelled. */
     private void settle(@Nullable ActiveSubscription active, long deliveryTag, Settlement settlement) {
-        LongConsumer settleOne = each -> {
-            cancelledByDeliveryTag.remove(each);
-            consumers.settle(each, false, settlement);
+        LongConsumer settleOne = tag -> {
+            cancelled.remove(tag);
+            consumers.settle(tag, false, settlement);
         };
-        StompSubscription owner =
-                cancelledByDeliveryTag.getOrDefault(deliveryTag, active == null ? null : active.subscription());
+        StompSubscription owner = cancelled.getOrDefault(deliveryTag, active == null ? null : active.subscription());
         if (owner == null) {
             settleOne.accept(deliveryTag);
         } else {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * settles deliveries only after its messages are confirmed, so that a client that forwards messages loses none. Used on
  * the connection's event loop.
  *
- * <p>Bound: {@link #MAX_OPEN_TRANSACTIONS}, and the transaction memory of the {@link PublishWindow}.
+ * <p>Bound: {@link #MAX_OPEN}, and the transaction memory of the {@link PublishWindow}.
  */
 final class Transactions {
 
-    static final int MAX_OPEN_TRANSACTIONS = 64;
+    static final int MAX_OPEN = 64;
 
     /** Maximum number of unconfirmed messages during a commit. */
     private static final int COMMIT_BATCH_SIZE = PublishWindow.MAX_MESSAGES / 2;
@@ -44,9 +44,8 @@ final class Transactions {
         String name = Frame.requireShortString("'transaction'", transactionName(frame));
         if (openTransactions.containsKey(name)) {
             throw StompException.fatal("Bad transaction", "Transaction \"" + name + "\" has already begun");
-        } else if (openTransactions.size() >= MAX_OPEN_TRANSACTIONS) {
-            throw StompException.fatal(
-                    "Bad transaction", "A connection may have " + MAX_OPEN_TRANSACTIONS + " open transactions");
+        } else if (openTransactions.size() >= MAX_OPEN) {
+            throw StompException.fatal("Bad transaction", "A connection may have " + MAX_OPEN + " open transactions");
         }
         openTransactions.put(name, new Transaction());
         session.completeFrame(frame);

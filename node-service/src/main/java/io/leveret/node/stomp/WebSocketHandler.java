@@ -202,7 +202,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     private void accept(ChannelHandlerContext ctx, FullHttpRequest request) {
         List<String> offered = request.headers().getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL).stream()
-                .flatMap(each -> Stream.of(each.split(",", -1)))
+                .flatMap(header -> Stream.of(header.split(",", -1)))
                 .map(String::strip)
                 .toList();
         String subprotocol =

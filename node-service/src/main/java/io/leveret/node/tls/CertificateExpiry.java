@@ -51,7 +51,7 @@ public final class CertificateExpiry {
         try {
             return source.read().stream()
                     .filter(X509Certificate.class::isInstance)
-                    .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
+                    .map(cert -> ((X509Certificate) cert).getNotAfter().toInstant())
                     .toList();
         } catch (GeneralSecurityException e) {
             throw new UncheckedIOException(new IOException("cannot read a certificate: " + Causes.describe(e), e));

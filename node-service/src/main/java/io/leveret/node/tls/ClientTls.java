@@ -57,15 +57,15 @@ public record ClientTls(
     private static final String DEFAULT_DEPTH = "10";
 
     /**
-     * @param isVerifyingByDefault whether to verify the server if neither {@code verify} nor {@code cacertfile} is
+     * @param verifyByDefault whether to verify the server if neither {@code verify} nor {@code cacertfile} is
      *     given
      * @throws IllegalArgumentException if a value is invalid; the message starts with a verb, so the caller can prepend
      *     a subject
      */
-    public static ClientTls of(Map<String, String> options, boolean isVerifyingByDefault) {
+    public static ClientTls of(Map<String, String> options, boolean verifyByDefault) {
         String authorities = options.get("cacertfile");
         String verify =
-                options.getOrDefault("verify", isVerifyingByDefault || authorities != null ? VERIFY_PEER : VERIFY_NONE);
+                options.getOrDefault("verify", verifyByDefault || authorities != null ? VERIFY_PEER : VERIFY_NONE);
         if (!verify.equals(VERIFY_PEER) && !verify.equals(VERIFY_NONE)) {
             throw new IllegalArgumentException("has an unknown value for verify; use verify_peer or verify_none");
         }
@@ -85,8 +85,8 @@ public record ClientTls(
     }
 
     /** Performs the handshake on a connected socket. */
-    public SSLSocket connect(Socket plainSocket, String host, int port) throws IOException {
-        return handshake(wrapSocket(plainSocket, host, port));
+    public SSLSocket connect(Socket plain, String host, int port) throws IOException {
+        return handshake(wrapSocket(plain, host, port));
     }
 
     private SSLSocket handshake(SSLSocket socket) throws IOException {
@@ -97,7 +97,7 @@ public record ClientTls(
 
     /** A socket factory for a library that performs the handshake itself. Call {@link #checkDepth} afterwards. */
     public SSLSocketFactory socketFactory(List<String> versions) {
-        return new LayeredSocketFactory((plainSocket, host, port) -> wrapSocket(plainSocket, host, port, versions));
+        return new LayeredSocketFactory((plain, host, port) -> wrapSocket(plain, host, port, versions));
     }
 
     /** The name that the host's certificate must match, or null if names are not verified. */
@@ -105,16 +105,16 @@ public record ClientTls(
         return !isVerifying || SNI_DISABLED.equals(serverName) ? null : serverName == null ? host : serverName;
     }
 
-    private SSLSocket wrapSocket(Socket plainSocket, String host, int port, List<String> versions) throws IOException {
-        SSLSocket socket = wrapSocket(plainSocket, host, port);
+    private SSLSocket wrapSocket(Socket plain, String host, int port, List<String> versions) throws IOException {
+        SSLSocket socket = wrapSocket(plain, host, port);
         socket.setEnabledProtocols(versions.toArray(String[]::new));
         return socket;
     }
 
-    private SSLSocket wrapSocket(Socket plainSocket, String host, int port) throws IOException {
+    private SSLSocket wrapSocket(Socket plain, String host, int port) throws IOException {
         boolean usesServerName = !SNI_DISABLED.equals(serverName);
         String name = usesServerName && serverName != null ? serverName : host;
-        SSLSocket socket = (SSLSocket) createContext().getSocketFactory().createSocket(plainSocket, name, port, true);
+        SSLSocket socket = (SSLSocket) createContext().getSocketFactory().createSocket(plain, name, port, true);
         SSLParameters parameters = socket.getSSLParameters();
         if (!usesServerName) {
             parameters.setServerNames(List.of());
@@ -155,8 +155,8 @@ public record ClientTls(
 
     /** Like {@link #applyTo}, but reusable, so that the requests share their idle connections. */
     public Consumer<HttpsURLConnection> requestConfigurer(List<String> versions) {
-        LayeredSocketFactory socketFactory = new LayeredSocketFactory(
-                (plainSocket, host, port) -> handshake(wrapSocket(plainSocket, host, port, versions)));
+        LayeredSocketFactory socketFactory =
+                new LayeredSocketFactory((plain, host, port) -> handshake(wrapSocket(plain, host, port, versions)));
         return request -> {
             request.setSSLSocketFactory(socketFactory);
             // The handshake has already verified the host name, if required.
@@ -203,8 +203,8 @@ public record ClientTls(
             store = KeyStore.getInstance(KeyStore.getDefaultType());
             try (InputStream in = Files.newInputStream(Path.of(authorities))) {
                 store.load(null, null);
-                for (Certificate each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                    store.setCertificateEntry("authority-" + store.size(), each);
+                for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+                    store.setCertificateEntry("authority-" + store.size(), ca);
                 }
             } catch (IOException | InvalidPathException e) {
                 throw new SSLException("cacertfile " + authorities + " cannot be read on this node", e);

@@ -45,21 +45,18 @@ record LoadedTlsFiles(
     static LoadedTlsFiles load(TlsFiles files) {
         Path caFile = files.authorities();
         try {
-            X509ExtendedKeyManager keyManager = keys(files);
-            X509ExtendedTrustManager trustManager =
-                    caFile == null ? null : readOrFail(caFile, () -> authorities(caFile));
+            X509ExtendedKeyManager keyManager = loadKeyManager(files);
+            X509ExtendedTrustManager trust = caFile == null ? null : readOrFail(caFile, () -> loadTrustManager(caFile));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new X509ExtendedKeyManager[] {keyManager},
-                    trustManager == null ? null : new TrustManager[] {trustManager},
-                    null);
-            return new LoadedTlsFiles(context, keyManager, trustManager);
+                    new X509ExtendedKeyManager[] {keyManager}, trust == null ? null : new TrustManager[] {trust}, null);
+            return new LoadedTlsFiles(context, keyManager, trust);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot load the TLS files: " + Causes.describe(e), e);
         }
     }
 
-    private static X509ExtendedKeyManager keys(TlsFiles files) throws IOException, GeneralSecurityException {
+    private static X509ExtendedKeyManager loadKeyManager(TlsFiles files) throws IOException, GeneralSecurityException {
         Path file = files.certificate();
         PemKey key = files.pemKey();
         SslStoreBundle stores;
@@ -69,9 +66,8 @@ record LoadedTlsFiles(
         } else {
             PemSslStore store = Objects.requireNonNull(PemSslStore.load(
                     PemSslStoreDetails.forCertificate(uri(file)).withPrivateKey(key.read())));
-            X509Certificate leafCertificate =
-                    readOrFail(file, store::certificates).get(0);
-            if (!isKeyPair(readOrFail(key, store::privateKey), leafCertificate.getPublicKey())) {
+            X509Certificate leaf = readOrFail(file, store::certificates).get(0);
+            if (!isKeyPair(readOrFail(key, store::privateKey), leaf.getPublicKey())) {
                 throw new IllegalStateException(
                         "the key in " + files.key() + " does not match the certificate in " + file);
             }
@@ -80,7 +76,7 @@ record LoadedTlsFiles(
         return (X509ExtendedKeyManager) readOrFail(file, () -> managers(stores).getKeyManagers()[0]);
     }
 
-    private static X509ExtendedTrustManager authorities(Path caFile) {
+    private static X509ExtendedTrustManager loadTrustManager(Path caFile) {
         return (X509ExtendedTrustManager)
                 managers(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(uri(caFile))))
                         .getTrustManagers()[0];
@@ -105,9 +101,8 @@ record LoadedTlsFiles(
     }
 
     private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
-        if (key instanceof RSAKey rsaPrivateKey) {
-            return publicKey instanceof RSAKey rsaPublicKey
-                    && rsaPrivateKey.getModulus().equals(rsaPublicKey.getModulus());
+        if (key instanceof RSAKey rsaKey) {
+            return publicKey instanceof RSAKey rsaPublic && rsaKey.getModulus().equals(rsaPublic.getModulus());
         }
         String algorithm = switch (key.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
@@ -141,14 +136,13 @@ record LoadedTlsFiles(
     @Override
     public String toString() {
         String summary = certificates().stream()
-                .map(certificate ->
-                        "'" + certificate.getSubjectX500Principal() + "' from '" + certificate.getIssuerX500Principal()
-                                + "', valid until " + certificate.getNotAfter().toInstant())
+                .map(cert -> "'" + cert.getSubjectX500Principal() + "' from '" + cert.getIssuerX500Principal()
+                        + "', valid until " + cert.getNotAfter().toInstant())
                 .collect(Collectors.joining("; "));
         return trustManager == null
                 ? summary
                 : Arrays.stream(trustManager.getAcceptedIssuers())
-                        .map(certificate -> "'" + certificate.getSubjectX500Principal() + "'")
+                        .map(cert -> "'" + cert.getSubjectX500Principal() + "'")
                         .sorted()
                         .limit(10)
                         .collect(Collectors.joining(", ", summary + "; trusted CAs: ", ""));

@@ -23,9 +23,8 @@ final class ReloadableKeyManager extends X509ExtendedKeyManager {
     }
 
     @Override
-    public @Nullable String chooseClientAlias(
-            String[] keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return delegate.get().chooseClientAlias(keyType, issuers, socket);
+    public @Nullable String chooseClientAlias(String[] types, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return delegate.get().chooseClientAlias(types, issuers, socket);
     }
 
     @Override

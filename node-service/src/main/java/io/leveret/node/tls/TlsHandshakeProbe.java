@@ -45,17 +45,16 @@ public final class TlsHandshakeProbe {
      * @return a description of the certificate problem, or empty if both sides accept each other
      * @throws IOException if the peer presents no certificate, or stops responding
      */
-    public Optional<String> run(Socket connectedSocket) throws IOException {
-        try (SSLSocket socket = (SSLSocket) createContext()
-                .getSocketFactory()
-                .createSocket(connectedSocket, host, connectedSocket.getPort(), true)) {
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            parameters.setApplicationProtocols(new String[] {"h2"});
-            if (List.of(parameters.getProtocols()).contains(PROBE_TLS_VERSION)) {
-                parameters.setProtocols(new String[] {PROBE_TLS_VERSION});
+    public Optional<String> run(Socket plain) throws IOException {
+        try (SSLSocket socket =
+                (SSLSocket) createContext().getSocketFactory().createSocket(plain, host, plain.getPort(), true)) {
+            SSLParameters params = socket.getSSLParameters();
+            params.setEndpointIdentificationAlgorithm("HTTPS");
+            params.setApplicationProtocols(new String[] {"h2"});
+            if (List.of(params.getProtocols()).contains(PROBE_TLS_VERSION)) {
+                params.setProtocols(new String[] {PROBE_TLS_VERSION});
             }
-            socket.setSSLParameters(parameters);
+            socket.setSSLParameters(params);
             socket.startHandshake();
             return Optional.empty();
         } catch (IOException e) {
@@ -89,14 +88,13 @@ public final class TlsHandshakeProbe {
                 super.checkServerTrusted(chain, authType, socket);
                 isPeerTrusted = true;
             } catch (CertificateException e) {
-                trustError =
-                        findValidityError(peer, List.of(chain)).orElseGet(() -> explainUntrustedPeer(chain, authType));
+                trustError = findValidityError(peer, List.of(chain)).orElseGet(() -> explainDistrust(chain, authType));
                 throw e;
             }
         }
     }
 
-    private String explainUntrustedPeer(X509Certificate[] chain, String authType) {
+    private String explainDistrust(X509Certificate[] chain, String authType) {
         try {
             // The overload without a socket does not verify the host name.
             tls.trustManager().checkServerTrusted(chain, authType);
@@ -109,29 +107,28 @@ public final class TlsHandshakeProbe {
     }
 
     private String explainRejection() {
-        List<X509Certificate> localCertificates = tls.current().certificates();
-        return findValidityError(self, localCertificates)
-                .orElseGet(() -> localCertificates.isEmpty()
+        List<X509Certificate> localCerts = tls.current().certificates();
+        return findValidityError(self, localCerts)
+                .orElseGet(() -> localCerts.isEmpty()
                         ? self + " has no TLS certificate"
-                        : untrustedMessage(peer, self, localCertificates.get(0)));
+                        : untrustedMessage(peer, self, localCerts.get(0)));
     }
 
-    private static String untrustedMessage(String verifyingNode, String owner, X509Certificate certificate) {
-        return verifyingNode + " does not trust the TLS certificate of " + owner + ", issued by '"
-                + certificate.getIssuerX500Principal() + "'";
+    private static String untrustedMessage(String verifier, String owner, X509Certificate cert) {
+        return verifier + " does not trust the TLS certificate of " + owner + ", issued by '"
+                + cert.getIssuerX500Principal() + "'";
     }
 
     private static Optional<String> findValidityError(String owner, List<X509Certificate> chain) {
-        for (X509Certificate certificate : chain) {
-            String description = "the TLS certificate '" + certificate.getSubjectX500Principal() + "' of " + owner;
+        for (X509Certificate cert : chain) {
+            String subject = "the TLS certificate '" + cert.getSubjectX500Principal() + "' of " + owner;
             try {
-                certificate.checkValidity();
+                cert.checkValidity();
             } catch (CertificateExpiredException e) {
-                return Optional.of(
-                        description + " expired at " + certificate.getNotAfter().toInstant());
+                return Optional.of(subject + " expired at " + cert.getNotAfter().toInstant());
             } catch (CertificateNotYetValidException e) {
-                return Optional.of(description + " is not valid before "
-                        + certificate.getNotBefore().toInstant());
+                return Optional.of(
+                        subject + " is not valid before " + cert.getNotBefore().toInstant());
             }
         }
         return Optional.empty();

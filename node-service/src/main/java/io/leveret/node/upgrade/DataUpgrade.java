@@ -37,7 +37,7 @@ public final class DataUpgrade {
 
     private static final int MIB_SHIFT = 20;
 
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final List<MemberAddress> members;
     private final BiFunction<Roster, Path, MetadataSettings> settingsFactory;
     private final DirectorySwap swap;
@@ -47,19 +47,17 @@ public final class DataUpgrade {
      * @param settingsFactory creates this node's metadata settings for a roster and a data directory
      */
     public DataUpgrade(
-            Path dataDirectory,
-            List<MemberAddress> members,
-            BiFunction<Roster, Path, MetadataSettings> settingsFactory) {
-        this.dataDirectory = dataDirectory.toAbsolutePath();
+            Path dataDir, List<MemberAddress> members, BiFunction<Roster, Path, MetadataSettings> settingsFactory) {
+        this.dataDir = dataDir.toAbsolutePath();
         this.members = members;
         this.settingsFactory = settingsFactory;
-        this.swap = new DirectorySwap(this.dataDirectory);
+        this.swap = new DirectorySwap(this.dataDir);
     }
 
     /** Whether {@link #run} has a journal to convert, or a conversion to finish. Cheap, and needs no lock. */
     public boolean isRequired() throws IOException {
-        return DirectorySwap.isUnfinished(dataDirectory)
-                || V1JournalConverter.existsIn(dataDirectory.resolve(DirectorySwap.JOURNAL));
+        return DirectorySwap.isUnfinished(dataDir)
+                || V1JournalConverter.existsIn(dataDir.resolve(DirectorySwap.JOURNAL));
     }
 
     /** @throws IOException if this release must not open the directory, in which case its data is unchanged */
@@ -67,7 +65,7 @@ public final class DataUpgrade {
         for (DirectorySwap.Step step : prepare()) {
             step.run();
         }
-        Path original = dataDirectory.resolve(DirectorySwap.ORIGINAL);
+        Path original = dataDir.resolve(DirectorySwap.ORIGINAL);
         if (FileTree.exists(original)) {
             LOG.info(
                     "{} has the data as release 0.1.0 left it ({} MiB). Delete it when you will not go back: see docs/operating/upgrading.md",
@@ -78,26 +76,25 @@ public final class DataUpgrade {
 
     /** Converts the data into a staging directory, and returns the steps that swap it with the original. */
     List<DirectorySwap.Step> prepare() throws IOException {
-        if (DirectorySwap.isUnfinished(dataDirectory)) {
-            LOG.info("finishing the conversion of {}", dataDirectory);
+        if (DirectorySwap.isUnfinished(dataDir)) {
+            LOG.info("finishing the conversion of {}", dataDir);
             return swap.steps();
         }
-        StoredVersions.LegacyData legacy = StoredVersions.check(dataDirectory);
+        StoredVersions.LegacyData legacy = StoredVersions.check(dataDir);
         swap.clear();
         if (!legacy.hasAny()) {
             return List.of();
         }
-        V1MetadataConverter.restoreSetAsideGroup(
-                settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDirectory));
+        V1MetadataConverter.restoreSetAsideGroup(settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDir));
         checkDisk();
-        LOG.info("converting the data of release 0.1.0 in {}", dataDirectory);
+        LOG.info("converting the data of release 0.1.0 in {}", dataDir);
         try {
-            convert(StoredVersions.check(dataDirectory), swap.prepare());
+            convert(StoredVersions.check(dataDir), swap.prepare());
         } catch (IOException e) {
             swap.clear();
             // Omit the cause, because a failed start prints only the innermost message.
-            throw new IOException("the data of release 0.1.0 in " + dataDirectory
-                    + " was not converted, and is unchanged: " + Causes.describe(e));
+            throw new IOException("the data of release 0.1.0 in " + dataDir + " was not converted, and is unchanged: "
+                    + Causes.describe(e));
         }
         return swap.steps();
     }
@@ -109,32 +106,31 @@ public final class DataUpgrade {
             checkNodeName(
                     converted,
                     V1MetadataConverter.convert(
-                            settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDirectory), converted));
+                            settingsFactory.apply(new Roster(Roster.NO_ID, members), dataDir), converted));
             MemberFiles.forDataDirectory(target).store(roster);
         }
         if (legacy.hasJournal()) {
             new V1JournalConverter(new V1StreamConverter())
-                    .convert(dataDirectory.resolve(DirectorySwap.JOURNAL), target.resolve(DirectorySwap.JOURNAL));
+                    .convert(dataDir.resolve(DirectorySwap.JOURNAL), target.resolve(DirectorySwap.JOURNAL));
         }
     }
 
     /** Verifies the configured node name against the data, because the new roster is built from the settings. */
-    private void checkNodeName(MetadataSettings localSettings, ClusterImage image) throws IOException {
-        UUID storeId =
-                NodeIdentity.readLast(dataDirectory).map(NodeIdentity::storeId).orElse(null);
+    private void checkNodeName(MetadataSettings settings, ClusterImage image) throws IOException {
+        UUID storeId = NodeIdentity.readLast(dataDir).map(NodeIdentity::storeId).orElse(null);
         for (ClusterNode node : image.nodes().values()) {
-            if (node.storeId().equals(storeId) && !node.name().equals(localSettings.node())) {
-                throw new IOException("it belongs to " + node.name() + ", not to " + localSettings.node()
+            if (node.storeId().equals(storeId) && !node.name().equals(settings.node())) {
+                throw new IOException("it belongs to " + node.name() + ", not to " + settings.node()
                         + ". Give the node its former name and its former LEVERET_INITIAL_MEMBERS");
             }
         }
     }
 
     private void checkDisk() throws IOException {
-        FileStore disk = Files.getFileStore(dataDirectory);
+        FileStore disk = Files.getFileStore(dataDir);
         long requiredBytes = 0;
         for (String name : List.of(DirectorySwap.JOURNAL, DirectorySwap.METADATA)) {
-            Path path = dataDirectory.resolve(name);
+            Path path = dataDir.resolve(name);
             if (Files.isSymbolicLink(path)
                     || (FileTree.exists(path) && !Files.getFileStore(path).equals(disk))) {
                 throw new IOException(path + " is a link or a mount point, so it cannot be converted. Put its files"
@@ -143,7 +139,7 @@ public final class DataUpgrade {
             requiredBytes += treeSize(path);
         }
         if (disk.getUsableSpace() < requiredBytes) {
-            throw new IOException("converting the data of release 0.1.0 in " + dataDirectory + " takes "
+            throw new IOException("converting the data of release 0.1.0 in " + dataDir + " takes "
                     + ((requiredBytes >> MIB_SHIFT) + 1)
                     + " MiB of extra space, and " + (disk.getUsableSpace() >> MIB_SHIFT)
                     + " MiB are free. Free disk space, or move the directory to a larger disk. Nothing was changed");

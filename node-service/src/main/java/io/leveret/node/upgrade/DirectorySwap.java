@@ -37,21 +37,21 @@ final class DirectorySwap {
         void run() throws IOException;
     }
 
-    private final Path dataDirectory;
-    private final Path workDirectory;
-    private final Path stagingDirectory;
-    private final Path backupDirectory;
+    private final Path dataDir;
+    private final Path workDir;
+    private final Path stagingDir;
+    private final Path backupDir;
 
-    DirectorySwap(Path dataDirectory) {
-        this.dataDirectory = dataDirectory;
-        this.workDirectory = dataDirectory.resolve("converting");
-        this.stagingDirectory = workDirectory.resolve("new");
-        this.backupDirectory = workDirectory.resolve("old");
+    DirectorySwap(Path dataDir) {
+        this.dataDir = dataDir;
+        this.workDir = dataDir.resolve("converting");
+        this.stagingDir = workDir.resolve("new");
+        this.backupDir = workDir.resolve("old");
     }
 
     /** Whether a swap is in progress, in which case only {@link #steps} may modify the directory. */
-    static boolean isUnfinished(Path dataDirectory) throws IOException {
-        return new AtomicFile(dataDirectory.resolve(IDENTITY))
+    static boolean isUnfinished(Path dataDir) throws IOException {
+        return new AtomicFile(dataDir.resolve(IDENTITY))
                 .read()
                 .filter(bytes -> Arrays.equals(bytes, MARKER))
                 .isPresent();
@@ -60,20 +60,20 @@ final class DirectorySwap {
     /** Creates an empty staging directory for the converted data, and returns it. */
     Path prepare() throws IOException {
         clear();
-        for (Path path : List.of(stagingDirectory, backupDirectory)) {
+        for (Path path : List.of(stagingDir, backupDir)) {
             new AtomicFile(Files.createDirectories(path).resolve(IDENTITY))
-                    .write(Files.readAllBytes(dataDirectory.resolve(IDENTITY)));
+                    .write(Files.readAllBytes(dataDir.resolve(IDENTITY)));
         }
-        return stagingDirectory;
+        return stagingDir;
     }
 
     /** Removes the working files of an unstarted or finished swap. Fails rather than delete an original. */
     void clear() throws IOException {
-        FileTree.delete(stagingDirectory);
-        Files.deleteIfExists(backupDirectory.resolve(IDENTITY));
-        Files.deleteIfExists(backupDirectory.resolve(IDENTITY + ".tmp"));
-        Files.deleteIfExists(backupDirectory);
-        Files.deleteIfExists(workDirectory);
+        FileTree.delete(stagingDir);
+        Files.deleteIfExists(backupDir.resolve(IDENTITY));
+        Files.deleteIfExists(backupDir.resolve(IDENTITY + ".tmp"));
+        Files.deleteIfExists(backupDir);
+        Files.deleteIfExists(workDir);
     }
 
     /** The steps of the swap. They also resume an interrupted swap. */
@@ -81,36 +81,36 @@ final class DirectorySwap {
         return List.of(
                 this::writeMarker,
                 () -> backUpOriginal(JOURNAL),
-                () -> move(stagingDirectory.resolve(JOURNAL), dataDirectory.resolve(JOURNAL)),
+                () -> move(stagingDir.resolve(JOURNAL), dataDir.resolve(JOURNAL)),
                 () -> backUpOriginal(METADATA),
-                () -> move(stagingDirectory.resolve(METADATA), dataDirectory.resolve(METADATA)),
-                () -> move(backupDirectory, unusedBackupPath()),
-                () -> move(stagingDirectory.resolve(IDENTITY), dataDirectory.resolve(IDENTITY)),
+                () -> move(stagingDir.resolve(METADATA), dataDir.resolve(METADATA)),
+                () -> move(backupDir, unusedBackupPath()),
+                () -> move(stagingDir.resolve(IDENTITY), dataDir.resolve(IDENTITY)),
                 this::clear);
     }
 
     private void writeMarker() throws IOException {
-        if (!FileTree.exists(stagingDirectory.resolve(IDENTITY))) {
-            throw new IOException("the conversion of " + dataDirectory + " was interrupted, and " + stagingDirectory
+        if (!FileTree.exists(stagingDir.resolve(IDENTITY))) {
+            throw new IOException("the conversion of " + dataDir + " was interrupted, and " + stagingDir
                     + " is gone. Put it back, or restore the data directory from a backup");
         }
-        for (Path path : List.of(stagingDirectory, workDirectory, dataDirectory)) {
+        for (Path path : List.of(stagingDir, workDir, dataDir)) {
             AtomicFile.fsyncDirectory(path);
         }
-        new AtomicFile(dataDirectory.resolve(IDENTITY)).write(MARKER);
+        new AtomicFile(dataDir.resolve(IDENTITY)).write(MARKER);
     }
 
     private void backUpOriginal(String entryName) throws IOException {
-        if (FileTree.exists(stagingDirectory.resolve(entryName))) {
-            move(dataDirectory.resolve(entryName), backupDirectory.resolve(entryName));
+        if (FileTree.exists(stagingDir.resolve(entryName))) {
+            move(dataDir.resolve(entryName), backupDir.resolve(entryName));
         }
     }
 
     /** Finds an unused backup name. An earlier backup may still exist if the operator rolled back by copying it. */
     private Path unusedBackupPath() throws IOException {
-        Path candidate = dataDirectory.resolve(ORIGINAL);
+        Path candidate = dataDir.resolve(ORIGINAL);
         for (int suffix = 2; FileTree.exists(candidate); suffix++) {
-            candidate = dataDirectory.resolve(ORIGINAL + "." + suffix);
+            candidate = dataDir.resolve(ORIGINAL + "." + suffix);
         }
         return candidate;
     }

@@ -41,25 +41,24 @@ public final class StoredVersions {
      *
      * @throws IOException if this release cannot open the directory without converting it
      */
-    public static void requireCurrent(Path dataDirectory) throws IOException {
-        if (DirectorySwap.isUnfinished(dataDirectory) || check(dataDirectory).hasAny()) {
-            throw new IOException(
-                    "the data in " + dataDirectory + " is that of release 0.1.0. Start the node once without"
-                            + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
+    public static void requireCurrent(Path dataDir) throws IOException {
+        if (DirectorySwap.isUnfinished(dataDir) || check(dataDir).hasAny()) {
+            throw new IOException("the data in " + dataDir + " is that of release 0.1.0. Start the node once without"
+                    + " LEVERET_STANDBY, which converts it: see docs/operating/upgrading.md");
         }
     }
 
     /** @throws IOException if the directory has a feature flag or format that this release does not support */
-    static LegacyData check(Path dataDirectory) throws IOException {
-        new FeatureFile(dataDirectory).checkSupported();
-        Path metadata = MetadataDirectory.resolve(dataDirectory);
-        Path journal = dataDirectory.resolve(DirectorySwap.JOURNAL);
-        readIgnoringCorruption(() -> NodeIdentity.readLast(dataDirectory));
-        readIgnoringCorruption(() -> MemberFiles.forDataDirectory(dataDirectory).roster());
+    static LegacyData check(Path dataDir) throws IOException {
+        new FeatureFile(dataDir).checkSupported();
+        Path metadata = MetadataDirectory.resolve(dataDir);
+        Path journal = dataDir.resolve(DirectorySwap.JOURNAL);
+        readIgnoringCorruption(() -> NodeIdentity.readLast(dataDir));
+        readIgnoringCorruption(() -> MemberFiles.forDataDirectory(dataDir).roster());
         readIgnoringCorruption(() -> ForceBootReport.read(metadata));
-        readIgnoringCorruption(() -> ProgressFile.read(dataDirectory));
-        readIgnoringCorruption(() -> new SetAsideStore(dataDirectory, new SystemClock()).list());
-        DeliveredIdsFile.checkVersion(dataDirectory);
+        readIgnoringCorruption(() -> ProgressFile.read(dataDir));
+        readIgnoringCorruption(() -> new SetAsideStore(dataDir, new SystemClock()).list());
+        DeliveredIdsFile.checkVersion(dataDir);
         boolean isLegacyJournal = V1JournalConverter.existsIn(journal);
         // The format of corrupt metadata cannot be determined, so infer it from the journal.
         LegacyData legacy = new LegacyData(

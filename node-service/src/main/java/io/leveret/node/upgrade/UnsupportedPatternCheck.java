@@ -36,21 +36,21 @@ public final class UnsupportedPatternCheck {
     }
 
     private void check(PermissionDefinition permission) {
-        String description = "permission of user '" + permission.user() + "' in vhost '" + permission.vhost() + "'";
-        check(permission.configure(), "configure " + description);
-        check(permission.write(), "write " + description);
-        check(permission.read(), "read " + description);
+        String subject = "permission of user '" + permission.user() + "' in vhost '" + permission.vhost() + "'";
+        check(permission.configure(), "configure " + subject);
+        check(permission.write(), "write " + subject);
+        check(permission.read(), "read " + subject);
     }
 
     private void check(TopicPermissionDefinition topic) {
-        String description = "permission of user '" + topic.user() + "' for the topics of exchange '" + topic.exchange()
+        String subject = "permission of user '" + topic.user() + "' for the topics of exchange '" + topic.exchange()
                 + "' in vhost '" + topic.vhost() + "'";
-        check(TopicPattern.expand(topic.write(), topic.user(), topic.vhost()), "write " + description);
-        check(TopicPattern.expand(topic.read(), topic.user(), topic.vhost()), "read " + description);
+        check(TopicPattern.expand(topic.write(), topic.user(), topic.vhost()), "write " + subject);
+        check(TopicPattern.expand(topic.read(), topic.user(), topic.vhost()), "read " + subject);
     }
 
-    private void check(String pattern, String description) {
+    private void check(String pattern, String subject) {
         PolicyValidation.checkPattern(pattern)
-                .ifPresent(error -> warnings.add("the " + description + " matches nothing: " + error));
+                .ifPresent(error -> warnings.add("the " + subject + " matches nothing: " + error));
     }
 }

@@ -15,8 +15,7 @@ class ProxyProtocolHandlerTest {
         "127.0.0.7, 127.0.0.1, 127.0.0.7"
     })
     void onlyAProxyOnThisMachineHasLocalClients(String named, String proxy, String client) throws Exception {
-        assertThat(ProxyProtocolHandler.effectiveClientAddress(
-                        InetAddress.getByName(named), InetAddress.getByName(proxy)))
+        assertThat(ProxyProtocolHandler.effectiveAddress(InetAddress.getByName(named), InetAddress.getByName(proxy)))
                 .isEqualTo(InetAddress.getByName(client));
     }
 }

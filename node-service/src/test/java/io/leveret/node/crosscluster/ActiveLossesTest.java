@@ -132,7 +132,7 @@ class ActiveLossesTest extends TwoClusters {
 
         change(
                 second,
-                current -> current.with(new VhostReplicationState.ReplicationProgress(
+                current -> current.with(new VhostReplicationState.Progress(
                         current.progress().untilMillis(), current.progress().activeBase(), 0, 1_000)));
 
         awaitReason(second, "older than the copy here");

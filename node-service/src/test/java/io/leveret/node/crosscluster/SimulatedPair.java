@@ -231,7 +231,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
     private void followAnew() throws LinkException {
         local.updateState((current, image) -> current.with(VhostReplicationState.Role.PASSIVE)
                 .with(VhostReplicationState.Pair.NONE)
-                .with(VhostReplicationState.ReplicationProgress.NOTHING));
+                .with(VhostReplicationState.Progress.NOTHING));
     }
 
     /** Sometimes the node of the link has died, and another one knows only what is stored. */

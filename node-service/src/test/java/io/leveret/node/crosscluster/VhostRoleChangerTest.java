@@ -247,7 +247,7 @@ class VhostRoleChangerTest extends TwoClusters {
                 first,
                 current -> current.with(VhostReplicationState.Role.PASSIVE)
                         .with(new VhostReplicationState.Pair(current.pair().id(), 1))
-                        .with(new VhostReplicationState.ReplicationProgress(0, successor, 0, 0)));
+                        .with(new VhostReplicationState.Progress(0, successor, 0, 0)));
 
         first.connections().resumeAccepting();
 

@@ -181,8 +181,9 @@ final class Ledger {
         } else if (event instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published) {
                 Message message = published.message();
-                messages.put(queued.id(), message.origin());
-                ids.computeIfAbsent(message.origin(), each -> new ArrayList<>()).add(queued.id());
+                messages.put(queued.id(), message.publishId());
+                ids.computeIfAbsent(message.publishId(), each -> new ArrayList<>())
+                        .add(queued.id());
             } else if (queued.event() instanceof QueueEvent.Settled settled) {
                 settled(queued.id(), settled);
             }
@@ -384,7 +385,7 @@ final class Ledger {
 
     /** A leader delivers a message. */
     void delivered(long epoch, Message message, boolean isRedelivered) {
-        PublishId publishId = message.origin();
+        PublishId publishId = message.publishId();
         List<Long> before = deliveries.computeIfAbsent(publishId, each -> new ArrayList<>());
         boolean wasDropped = dropped.containsKey(publishId);
         checkAck(epoch, publishId, ackOnDisk, wasDropped, Set.of(Promotion.Kind.UNCLEAN, Promotion.Kind.FORCED));

@@ -86,7 +86,7 @@ final class SimulatedConsumer {
 
         @Override
         public void deliver(long number, Message message, boolean isRedelivered) {
-            replica.node.cluster.trace(() -> "node " + replica.node.number + " delivers " + message.origin()
+            replica.node.cluster.trace(() -> "node " + replica.node.number + " delivers " + message.publishId()
                     + (isRedelivered ? " again" : "") + " in epoch " + subscribe.epoch() + " to " + client + " as "
                     + subscribe.session() + "/" + number);
             if (!isRedelivered && !subscribe.isNoAck() && identified.epoch() < subscribe.epoch()) {
@@ -103,11 +103,11 @@ final class SimulatedConsumer {
                             subscribe.session(),
                             number,
                             identified,
-                            message.origin()));
+                            message.publishId()));
         }
 
         private void checkContent(Message message) {
-            PublishId publishId = message.origin();
+            PublishId publishId = message.publishId();
             ChannelKey channel = new ChannelKey(publishId.node(), publishId.boot(), publishId.channel());
             if (!publishId.isDeadLetter()
                     && !Arrays.equals(

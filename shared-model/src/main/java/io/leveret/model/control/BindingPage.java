@@ -19,10 +19,10 @@ public record BindingPage(List<BindingView> bindings, int total, int matching, i
 
     /** Returns the requested page, converting only its elements. A page number past the end yields the last page. */
     public static <T> BindingPage of(
-            Collection<T> allBindings, Predicate<T> filter, int page, Function<T, BindingView> toView) {
-        List<T> matching = allBindings.stream().filter(filter).toList();
+            Collection<T> all, Predicate<T> filter, int page, Function<T, BindingView> toView) {
+        List<T> matching = all.stream().filter(filter).toList();
         int pageNumber = Math.max(1, Math.min(page, (matching.size() + SIZE - 1) / SIZE));
         List<T> rows = matching.subList((pageNumber - 1) * SIZE, Math.min(matching.size(), pageNumber * SIZE));
-        return new BindingPage(rows.stream().map(toView).toList(), allBindings.size(), matching.size(), pageNumber);
+        return new BindingPage(rows.stream().map(toView).toList(), all.size(), matching.size(), pageNumber);
     }
 }

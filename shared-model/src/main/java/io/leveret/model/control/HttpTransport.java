@@ -45,14 +45,14 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         return tls == null
                 ? plainClient
                 : tlsClients.computeIfAbsent(
-                        tls, context -> builder().sslContext(context).build());
+                        tls, ctx -> builder().sslContext(ctx).build());
     }
 
     /** @throws InterruptedIOException if the thread is interrupted; its interrupt status stays set */
     @Override
     public ControlResponse send(ControlRequest request) throws IOException {
         try {
-            return toControlResponse(
+            return toResponse(
                     request,
                     client(request)
                             .send(
@@ -75,7 +75,7 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     private CompletableFuture<ControlResponse> sendAsync(ControlRequest request, URI uri) {
         return client(request)
                 .sendAsync(toHttpRequest(request, uri), HttpResponse.BodyHandlers.ofByteArray())
-                .thenApply(httpResponse -> toControlResponse(request, httpResponse));
+                .thenApply(response -> toResponse(request, response));
     }
 
     private static URI resolveUnchecked(ControlRequest request) {
@@ -104,12 +104,12 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
         return builder.build();
     }
 
-    private static ControlResponse toControlResponse(ControlRequest request, HttpResponse<byte[]> httpResponse) {
-        HttpHeaders headers = httpResponse.headers();
+    private static ControlResponse toResponse(ControlRequest request, HttpResponse<byte[]> response) {
+        HttpHeaders headers = response.headers();
         return new ControlResponse(
                 request.uri(),
-                httpResponse.statusCode(),
+                response.statusCode(),
                 name -> headers.firstValue(name).orElse(null),
-                httpResponse.body());
+                response.body());
     }
 }

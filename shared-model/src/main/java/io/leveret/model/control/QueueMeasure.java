@@ -24,22 +24,22 @@ public enum QueueMeasure {
     }
 
     /** Returns the value for one queue, or 0 if it is unknown. */
-    public double of(@Nullable QueueFigures queueStats, @Nullable MessageStats stats) {
+    public double of(@Nullable QueueFigures queue, @Nullable MessageStats stats) {
         return switch (this) {
-            case READY -> count(queueStats, QueueFigures::ready);
-            case UNACKED -> count(queueStats, QueueFigures::unacked);
-            case MESSAGES -> count(queueStats, QueueFigures::messages);
-            case BYTES -> count(queueStats, QueueFigures::bytes);
-            case MEMORY -> count(queueStats, QueueFigures::memory);
-            case CONSUMERS -> count(queueStats, QueueFigures::consumers);
+            case READY -> count(queue, QueueFigures::ready);
+            case UNACKED -> count(queue, QueueFigures::unacked);
+            case MESSAGES -> count(queue, QueueFigures::messages);
+            case BYTES -> count(queue, QueueFigures::bytes);
+            case MEMORY -> count(queue, QueueFigures::memory);
+            case CONSUMERS -> count(queue, QueueFigures::consumers);
             case PUBLISH_RATE -> rate(stats, MessageStats.Counter.PUBLISH);
             case DELIVER_RATE -> rate(stats, MessageStats.Counter.DELIVER_GET);
             case ACK_RATE -> rate(stats, MessageStats.Counter.ACK);
         };
     }
 
-    private static double count(@Nullable QueueFigures queueStats, Function<QueueFigures, @Nullable Number> getter) {
-        Number value = queueStats == null ? null : getter.apply(queueStats);
+    private static double count(@Nullable QueueFigures queue, Function<QueueFigures, @Nullable Number> getter) {
+        Number value = queue == null ? null : getter.apply(queue);
         return value == null ? 0 : value.doubleValue();
     }
 

@@ -67,7 +67,7 @@ public final class SignedClient {
 
     public ControlResponse send(ControlRequest request, Transport transport) throws IOException {
         try {
-            return sendAsync(request, each -> sendBlocking(each, transport)).join();
+            return sendAsync(request, signed -> sendBlocking(signed, transport)).join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
@@ -85,12 +85,12 @@ public final class SignedClient {
     }
 
     public CompletableFuture<ControlResponse> sendAsync(ControlRequest request, AsyncTransport transport) {
-        Node knownNode = nodes.get(request.address());
-        if (knownNode == null) {
+        Node known = nodes.get(request.address());
+        if (known == null) {
             return probeAndSend(request, transport);
         }
         // A failed handshake means that the certificate changed or is gone. Nothing was sent, so retrying is safe.
-        return sendTo(knownNode, request, transport)
+        return sendTo(known, request, transport)
                 .exceptionallyCompose(failure -> failure.getCause() instanceof SSLHandshakeException
                         ? probeAndSend(request, transport)
                         : CompletableFuture.failedFuture(failure));
@@ -100,17 +100,17 @@ public final class SignedClient {
         ControlRequest probe =
                 ControlRequest.of(request.address(), "GET", "/control/greeting", new byte[0], request.timeout());
         return exchange(Node.UNKNOWN, probe, transport)
-                .thenCompose(probeExchange -> probeExchange.response().status() == HTTP_UNAUTHORIZED
-                        ? CompletableFuture.completedFuture(probeExchange.response())
-                        : sendTo(updateNode(request.address(), probeExchange), request, transport));
+                .thenCompose(result -> result.response().status() == HTTP_UNAUTHORIZED
+                        ? CompletableFuture.completedFuture(result.response())
+                        : sendTo(updateNode(request.address(), result), request, transport));
     }
 
     private CompletableFuture<ControlResponse> sendTo(Node node, ControlRequest request, AsyncTransport transport) {
         return exchange(node, request, transport)
-                .thenCompose(firstAttempt -> firstAttempt.response().status() == Receivers.MISDIRECTED
-                                && firstAttempt.response().header(Receivers.HEADER) != null
-                        ? exchange(updateNode(request.address(), firstAttempt), request, transport)
-                        : CompletableFuture.completedFuture(firstAttempt))
+                .thenCompose(first -> first.response().status() == Receivers.MISDIRECTED
+                                && first.response().header(Receivers.HEADER) != null
+                        ? exchange(updateNode(request.address(), first), request, transport)
+                        : CompletableFuture.completedFuture(first))
                 .thenApply(Exchange::response);
     }
 
@@ -154,7 +154,7 @@ public final class SignedClient {
     }
 
     private ControlRequest sign(ControlRequest request, String nonce) {
-        ControlSignature.Request signedFields = new ControlSignature.Request(
+        ControlSignature.Request fields = new ControlSignature.Request(
                 request.method(),
                 request.target(),
                 PercentEncoding.encode(request.user()),
@@ -164,12 +164,12 @@ public final class SignedClient {
         Map<String, String> headers = new LinkedHashMap<>(request.headers());
         headers.put("Content-Type", "application/json");
         headers.put(ControlVersion.HEADER, String.valueOf(ControlVersion.CURRENT));
-        headers.put(ControlSignature.TIME_HEADER, signedFields.millis());
-        headers.put(ControlSignature.NONCE_HEADER, signedFields.nonce());
+        headers.put(ControlSignature.TIME_HEADER, fields.millis());
+        headers.put(ControlSignature.NONCE_HEADER, fields.nonce());
         headers.put(ControlSignature.BODY_HEADER, digest);
-        headers.put(ControlSignature.SIGNATURE_HEADER, signature.sign(signedFields, digest));
-        if (!signedFields.user().isEmpty()) {
-            headers.put(ControlSignature.USER_HEADER, signedFields.user());
+        headers.put(ControlSignature.SIGNATURE_HEADER, signature.sign(fields, digest));
+        if (!fields.user().isEmpty()) {
+            headers.put(ControlSignature.USER_HEADER, fields.user());
         }
         return request.withHeaders(headers);
     }

@@ -35,12 +35,12 @@ public record WhatIf(
     }
 
     /** Returns a copy that lists only queues of the given vhosts, but keeps the counts to show the full risk. */
-    public WhatIf naming(Predicate<String> vhostFilter) {
+    public WhatIf naming(Predicate<String> filter) {
         return new WhatIf(
                 nodes,
                 hasMajority,
                 isSafe,
-                effects.stream().map(each -> each.filterByVhost(vhostFilter)).toList(),
+                effects.stream().map(affected -> affected.filterByVhost(filter)).toList(),
                 networkProblems);
     }
 
@@ -88,15 +88,13 @@ public record WhatIf(
             return new Affected(effect.word(), effect.isHarmful(), count, summary, queues);
         }
 
-        private Affected filterByVhost(Predicate<String> vhostFilter) {
+        private Affected filterByVhost(Predicate<String> filter) {
             return new Affected(
                     effect,
                     isHarmful,
                     count,
                     summary,
-                    queues.stream()
-                            .filter(queue -> vhostFilter.test(queue.vhost()))
-                            .toList());
+                    queues.stream().filter(queue -> filter.test(queue.vhost())).toList());
         }
     }
 

@@ -39,10 +39,10 @@ public final class BoundedPattern {
     /** The RE2 fallback, created lazily because few expressions ever need it. */
     private volatile @Nullable LinearPattern fallback;
 
-    private BoundedPattern(String expression, PatternAnalyzer structure) {
+    private BoundedPattern(String expression, PatternAnalyzer analysis) {
         this.expression = expression;
-        this.pattern = Pattern.compile(structure.toJavaSyntax(), Pattern.UNIX_LINES);
-        this.maxReads = Math.min(MAX_READS, MAX_STEPS / structure.idleSteps());
+        this.pattern = Pattern.compile(analysis.toJavaSyntax(), Pattern.UNIX_LINES);
+        this.maxReads = Math.min(MAX_READS, MAX_STEPS / analysis.idleSteps());
     }
 
     /** @throws IllegalArgumentException when the expression is not valid, or could take too long */

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /** An expression compiled with RE2, which matches in linear time. Immutable and thread-safe. */
 final class LinearPattern {
     /** Old Cyrillic letter forms on which RE2/J's case folding loops forever: github.com/google/re2j/issues/168. */
-    private static final int FIRST_HANGING_CODE_POINT = 0x1C80;
+    private static final int FIRST_HANGING = 0x1C80;
 
-    private static final int LAST_HANGING_CODE_POINT = 0x1C88;
+    private static final int LAST_HANGING = 0x1C88;
 
     /** RE2/J skips case folding for a range that covers everything between these two code points. */
-    private static final int FIRST_FOLDED_CODE_POINT = 'A';
+    private static final int FIRST_FOLDED = 'A';
 
-    private static final int LAST_FOLDED_CODE_POINT = 0x1044F;
+    private static final int LAST_FOLDED = 0x1044F;
 
     private static final Pattern CASE_INSENSITIVE_FLAG = Pattern.compile("\\(\\?[msU]*i");
 
@@ -44,7 +44,8 @@ final class LinearPattern {
     @SuppressWarnings("IllegalCatch") // RE2 has bugs of its own
     Optional<Boolean> search(String text) {
         try {
-            return Optional.ofNullable(compiled).map(each -> each.matcher(text).find());
+            return Optional.ofNullable(compiled)
+                    .map(pattern -> pattern.matcher(text).find());
         } catch (RuntimeException e) {
             return Optional.empty();
         }
@@ -62,8 +63,7 @@ final class LinearPattern {
                     && i + 2 < tokens.size()
                     && tokens.get(i + 1).group().equals("-");
             int codePoint = codePoint(tokens.get(i));
-            if (isHangingRange(codePoint, codePoint)
-                    || (isRange && isHangingRange(codePoint, codePoint(tokens.get(i + 2))))) {
+            if (mayHang(codePoint, codePoint) || (isRange && mayHang(codePoint, codePoint(tokens.get(i + 2))))) {
                 return true;
             }
             mayBeInClass |= codePoint == '[';
@@ -71,10 +71,8 @@ final class LinearPattern {
         return false;
     }
 
-    private static boolean isHangingRange(int first, int last) {
-        return first <= LAST_HANGING_CODE_POINT
-                && last >= FIRST_HANGING_CODE_POINT
-                && (first > FIRST_FOLDED_CODE_POINT || last < LAST_FOLDED_CODE_POINT);
+    private static boolean mayHang(int first, int last) {
+        return first <= LAST_HANGING && last >= FIRST_HANGING && (first > FIRST_FOLDED || last < LAST_FOLDED);
     }
 
     private static int codePoint(MatchResult token) {

@@ -76,11 +76,10 @@ public record MirroringPolicy(
      * replicas (three by default), and a publish needs a majority of them.
      */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
-        int replicaCount = arguments.get("x-quorum-initial-group-size") instanceof Number size
+        int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
                 : DEFAULT_QUORUM_REPLICAS;
-        return new MirroringPolicy(
-                HaMode.EXACTLY, replicaCount, List.of(), true, 0, false, false, Majority.of(replicaCount), true);
+        return new MirroringPolicy(HaMode.EXACTLY, count, List.of(), true, 0, false, false, Majority.of(count), true);
     }
 
     /** Returns whether the policy requests more than one replica, regardless of the cluster's size. */
@@ -89,9 +88,9 @@ public record MirroringPolicy(
     }
 
     /** Returns how many replicas must be in sync to accept a publish, given the number of data nodes. */
-    public int neededInSync(boolean isQuorum, int dataNodeCount) {
+    public int neededInSync(boolean isQuorum, int dataNodes) {
         // In a smaller cluster a quorum queue has fewer replicas, and needs a majority of those.
-        return isQuorum ? Math.min(minInSync, Majority.of(dataNodeCount)) : minInSync;
+        return isQuorum ? Math.min(minInSync, Majority.of(dataNodes)) : minInSync;
     }
 
     /** Returns how many replicas must stay in the in-sync set however far they lag, given how many a publish needs. */

@@ -45,7 +45,7 @@ final class PatternAnalyzer {
     private final String text;
     private final StringBuilder javaSyntax = new StringBuilder();
     private final Cost totalCost;
-    private int position;
+    private int pos;
     private int depth;
     private boolean isInLookBehind;
 
@@ -56,7 +56,7 @@ final class PatternAnalyzer {
     PatternAnalyzer(String expression) {
         text = expression;
         Cost cost = parseAlternation();
-        while (position < text.length()) { // unmatched closing parenthesis, which the engines report
+        while (pos < text.length()) { // unmatched closing parenthesis, which the engines report
             copy(1);
             cost = cost.followedBy(parseAlternation());
         }
@@ -161,14 +161,14 @@ final class PatternAnalyzer {
 
     private Cost parseSequence() {
         Cost cost = Cost.EMPTY;
-        while (position < text.length() && !isAt('|') && !isAt(')')) {
+        while (pos < text.length() && !isAt('|') && !isAt(')')) {
             cost = cost.followedBy(parseQuantifiers(parseElement()));
         }
         return cost;
     }
 
     private Cost parseElement() {
-        switch (text.charAt(position)) {
+        switch (text.charAt(pos)) {
             case '(':
                 return parseGroup();
             case '[':
@@ -184,7 +184,7 @@ final class PatternAnalyzer {
                 copy(1);
                 return Cost.CHARACTER;
             default:
-                copy(Character.charCount(text.codePointAt(position)));
+                copy(Character.charCount(text.codePointAt(pos)));
                 return Cost.CHARACTER;
         }
     }
@@ -205,15 +205,15 @@ final class PatternAnalyzer {
     /** Parses one quantifier and applies it to the element. Returns null if no quantifier follows. */
     private @Nullable Cost parseQuantifier(Cost element) {
         if (isAt('*') || isAt('+') || isAt('?')) {
-            char quantifier = text.charAt(position);
+            char quantifier = text.charAt(pos);
             copy(1);
             return repeat(element, quantifier == '+' ? 1 : 0, quantifier == '?' ? 1 : UNBOUNDED);
         }
-        Matcher count = COUNTED_QUANTIFIER.matcher(text).region(position, text.length());
+        Matcher count = COUNTED_QUANTIFIER.matcher(text).region(pos, text.length());
         if (!count.lookingAt()) {
             return null;
         }
-        copy(count.end() - position);
+        copy(count.end() - pos);
         int min = parseCount(count.group(1));
         if (count.group(2) == null) {
             return repeat(element, min, min);
@@ -237,14 +237,14 @@ final class PatternAnalyzer {
         boolean isLookAround = false;
         copy(1);
         if (isAt('?')) {
-            Matcher matcher = GROUP_PREFIX.matcher(text).region(position, text.length());
+            Matcher matcher = GROUP_PREFIX.matcher(text).region(pos, text.length());
             if (!matcher.lookingAt()) {
                 throw new PatternRejectedException("unrecognized character after (?");
             }
             String prefix = matcher.group();
             if (prefix.startsWith("?P")) { // java.util.regex spells a named group without the P
                 javaSyntax.append('?');
-                position += 2;
+                pos += 2;
                 copy(prefix.length() - 2);
             } else {
                 copy(prefix.length());
@@ -272,19 +272,19 @@ final class PatternAnalyzer {
     }
 
     private Cost parseEscape() {
-        char character = position + 1 < text.length() ? text.charAt(position + 1) : ' ';
-        if (character == 'Q') {
-            int end = text.indexOf("\\E", position);
-            int length = (end < 0 ? text.length() : end) - position;
+        char c = pos + 1 < text.length() ? text.charAt(pos + 1) : ' ';
+        if (c == 'Q') {
+            int end = text.indexOf("\\E", pos);
+            int length = (end < 0 ? text.length() : end) - pos;
             copy(end < 0 ? length : length + 2);
             return new Cost(length, length == 2, 1, 1, 0);
         }
-        Matcher longEscape = LONG_ESCAPE.matcher(text).region(position, text.length());
-        copy(longEscape.lookingAt() ? longEscape.end() - position : Math.min(2, text.length() - position));
-        if ("bBAzZG".indexOf(character) >= 0) {
+        Matcher longEscape = LONG_ESCAPE.matcher(text).region(pos, text.length());
+        copy(longEscape.lookingAt() ? longEscape.end() - pos : Math.min(2, text.length() - pos));
+        if ("bBAzZG".indexOf(c) >= 0) {
             return Cost.ANCHOR;
         }
-        boolean isReference = character == 'k' || (character >= '1' && character <= '9');
+        boolean isReference = c == 'k' || (c >= '1' && c <= '9');
         return isReference ? Cost.ANCHOR : Cost.CHARACTER;
     }
 
@@ -295,37 +295,37 @@ final class PatternAnalyzer {
             javaSyntax.append('\\');
             copy(1);
         }
-        while (position < text.length() && !isAt(']')) {
-            Matcher namedClass = NAMED_CLASS.matcher(text).region(position, text.length());
+        while (pos < text.length() && !isAt(']')) {
+            Matcher namedClass = NAMED_CLASS.matcher(text).region(pos, text.length());
             if (namedClass.lookingAt()) {
                 String name = namedClass.group(1);
                 String defaultName = "\\p{" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "}";
                 javaSyntax.append(JAVA_CLASSES.getOrDefault(name, defaultName));
-                position = namedClass.end();
+                pos = namedClass.end();
             } else if (isAt("\\Q") || isAt("\\E")) {
                 throw new PatternRejectedException("\\Q and \\E are not supported in a character class");
             } else if (isAt('\\')) {
-                copy(Math.min(2, text.length() - position));
+                copy(Math.min(2, text.length() - pos));
             } else { // escape [ and &, which are special in java.util.regex
                 javaSyntax.append(isAt('[') || isAt('&') ? "\\" : "");
                 copy(1);
             }
         }
-        if (position < text.length()) {
+        if (pos < text.length()) {
             copy(1);
         }
     }
 
-    private boolean isAt(char character) {
-        return position < text.length() && text.charAt(position) == character;
+    private boolean isAt(char c) {
+        return pos < text.length() && text.charAt(pos) == c;
     }
 
     private boolean isAt(String prefix) {
-        return text.startsWith(prefix, position);
+        return text.startsWith(prefix, pos);
     }
 
     private void copy(int length) {
-        javaSyntax.append(text, position, position + length);
-        position += length;
+        javaSyntax.append(text, pos, pos + length);
+        pos += length;
     }
 }

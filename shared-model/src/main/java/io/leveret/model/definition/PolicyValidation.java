@@ -21,7 +21,7 @@ public final class PolicyValidation {
     /** Maximum pattern length. A longer pattern is either a mistake or an attack. */
     private static final int MAX_PATTERN_LENGTH = 4096;
 
-    private static final String PATTERN_ERROR_PREFIX = "pattern should be regular expression but is invalid: ";
+    private static final String PATTERN_ERROR = "pattern should be regular expression but is invalid: ";
     private static final int LINE_WIDTH = 80;
 
     private static final Map<String, Check> GENERAL_CHECKS = generalChecks();
@@ -55,25 +55,22 @@ public final class PolicyValidation {
     /** Returns the error in a pattern, or empty if it is valid. */
     public static Optional<String> checkPattern(String pattern) {
         if (pattern.length() > MAX_PATTERN_LENGTH) {
-            return Optional.of(PATTERN_ERROR_PREFIX + "longer than " + MAX_PATTERN_LENGTH + " characters");
+            return Optional.of(PATTERN_ERROR + "longer than " + MAX_PATTERN_LENGTH + " characters");
         }
-        return BoundedPattern.validate(pattern).map(PolicyValidation::formatPatternError);
+        return BoundedPattern.validate(pattern).map(PolicyValidation::formatError);
     }
 
     /** Returns the error in a new policy's pattern, if any. All nodes must agree on it, as it affects failover. */
     public static Optional<String> checkPolicyPattern(String pattern) {
         return checkPattern(pattern)
-                .or(() -> BoundedPattern.validateDepth(pattern).map(PolicyValidation::formatPatternError));
+                .or(() -> BoundedPattern.validateDepth(pattern).map(PolicyValidation::formatError));
     }
 
-    private static String formatPatternError(BoundedPattern.PatternError error) {
+    private static String formatError(BoundedPattern.PatternError error) {
         String messagePart = "{\"" + error.message() + "\",";
         String indexPart = error.index() + "}";
-        boolean fits = PATTERN_ERROR_PREFIX.length() + messagePart.length() + indexPart.length() <= LINE_WIDTH;
-        return PATTERN_ERROR_PREFIX
-                + messagePart
-                + (fits ? "" : "\n" + " ".repeat(PATTERN_ERROR_PREFIX.length() + 1))
-                + indexPart;
+        boolean fits = PATTERN_ERROR.length() + messagePart.length() + indexPart.length() <= LINE_WIDTH;
+        return PATTERN_ERROR + messagePart + (fits ? "" : "\n" + " ".repeat(PATTERN_ERROR.length() + 1)) + indexPart;
     }
 
     /** Returns the first error in a policy's definition, or empty if it is valid. */
@@ -123,25 +120,25 @@ public final class PolicyValidation {
     }
 
     private static Optional<String> checkMirroring(Map<String, Object> remaining) {
-        Map<String, Object> mirroringKeys = new TreeMap<>(remaining);
-        mirroringKeys.keySet().removeIf(key -> !key.startsWith("ha-") || !isMirroringKey(key));
-        remaining.keySet().removeAll(mirroringKeys.keySet());
-        if (mirroringKeys.isEmpty()) {
+        Map<String, Object> haKeys = new TreeMap<>(remaining);
+        haKeys.keySet().removeIf(key -> !key.startsWith("ha-") || !isMirroringKey(key));
+        remaining.keySet().removeAll(haKeys.keySet());
+        if (haKeys.isEmpty()) {
             return Optional.empty();
         }
-        if (!mirroringKeys.containsKey(PolicyKeys.HA_MODE)) {
+        if (!haKeys.containsKey(PolicyKeys.HA_MODE)) {
             return Optional.of(
                     "ha-mode must be specified to specify ha-params, ha-sync-mode or ha-promote-on-shutdown");
         }
-        Object modeValue = mirroringKeys.get(PolicyKeys.HA_MODE);
+        Object modeValue = haKeys.get(PolicyKeys.HA_MODE);
         Optional<HaMode> mode = modeValue instanceof String text ? HaMode.of(text) : Optional.empty();
         if (mode.isEmpty()) {
             return Optional.of(ErlangText.of(modeValue) + " is not a valid ha-mode value");
         }
-        Optional<String> error = checkParams(mode.get(), mirroringKeys);
+        Optional<String> error = checkParams(mode.get(), haKeys);
         for (Map.Entry<String, Check> entry : MIRRORING_CHECKS) {
-            if (error.isEmpty() && mirroringKeys.containsKey(entry.getKey())) {
-                error = entry.getValue().validate(mirroringKeys.get(entry.getKey()));
+            if (error.isEmpty() && haKeys.containsKey(entry.getKey())) {
+                error = entry.getValue().validate(haKeys.get(entry.getKey()));
             }
         }
         return error;
@@ -153,15 +150,15 @@ public final class PolicyValidation {
                 || MIRRORING_CHECKS.stream().anyMatch(entry -> entry.getKey().equals(key));
     }
 
-    private static Optional<String> checkParams(HaMode mode, Map<String, Object> mirroringKeys) {
-        boolean hasParams = mirroringKeys.containsKey(PolicyKeys.HA_PARAMS);
-        Object params = mirroringKeys.get(PolicyKeys.HA_PARAMS);
+    private static Optional<String> checkParams(HaMode mode, Map<String, Object> haKeys) {
+        boolean hasParams = haKeys.containsKey(PolicyKeys.HA_PARAMS);
+        Object params = haKeys.get(PolicyKeys.HA_PARAMS);
         String paramsText = hasParams ? ErlangText.of(params) : "none";
         switch (mode) {
             case ALL:
                 return hasParams ? Optional.of("ha-mode=\"all\" does not take parameters") : Optional.empty();
             case EXACTLY:
-                return hasParams && isIntegerAtLeast(1).test(params)
+                return hasParams && intAtLeast(1).test(params)
                         ? Optional.empty()
                         : Optional.of("ha-mode=\"exactly\" takes an integer, " + paramsText + " given");
             case NODES:
@@ -208,55 +205,55 @@ public final class PolicyValidation {
         put(
                 checks,
                 PolicyKeys.DEAD_LETTER_STRATEGY,
-                isOneOf("at-most-once", "at-least-once"),
+                oneOf("at-most-once", "at-least-once"),
                 " is not a valid dead letter strategy");
-        put(checks, PolicyKeys.MESSAGE_TTL, isIntegerAtLeast(0), " is not a valid message TTL");
-        put(checks, PolicyKeys.EXPIRES, isIntegerAtLeast(1), " is not a valid queue expiry");
-        put(checks, PolicyKeys.MAX_LENGTH, isIntegerAtLeast(0), " is not a valid maximum length");
-        put(checks, PolicyKeys.MAX_LENGTH_BYTES, isIntegerAtLeast(0), " is not a valid maximum length in bytes");
-        put(checks, PolicyKeys.MAX_IN_MEMORY_LENGTH, isIntegerAtLeast(0), " is not a valid maximum memory in bytes");
-        put(checks, PolicyKeys.MAX_IN_MEMORY_BYTES, isIntegerAtLeast(0), " is not a valid maximum memory in bytes");
-        put(checks, PolicyKeys.DELIVERY_LIMIT, isIntegerAtLeast(0), " is not a valid delivery limit");
+        put(checks, PolicyKeys.MESSAGE_TTL, intAtLeast(0), " is not a valid message TTL");
+        put(checks, PolicyKeys.EXPIRES, intAtLeast(1), " is not a valid queue expiry");
+        put(checks, PolicyKeys.MAX_LENGTH, intAtLeast(0), " is not a valid maximum length");
+        put(checks, PolicyKeys.MAX_LENGTH_BYTES, intAtLeast(0), " is not a valid maximum length in bytes");
+        put(checks, PolicyKeys.MAX_IN_MEMORY_LENGTH, intAtLeast(0), " is not a valid maximum memory in bytes");
+        put(checks, PolicyKeys.MAX_IN_MEMORY_BYTES, intAtLeast(0), " is not a valid maximum memory in bytes");
+        put(checks, PolicyKeys.DELIVERY_LIMIT, intAtLeast(0), " is not a valid delivery limit");
         put(
                 checks,
                 PolicyKeys.OVERFLOW,
-                isOneOf("drop-head", "reject-publish", "reject-publish-dlx"),
+                oneOf("drop-head", "reject-publish", "reject-publish-dlx"),
                 " is not a valid overflow value");
-        put(checks, PolicyKeys.QUEUE_MODE, isOneOf("default", "lazy"), " is not a valid queue-mode value");
+        put(checks, PolicyKeys.QUEUE_MODE, oneOf("default", "lazy"), " is not a valid queue-mode value");
         put(
                 checks,
                 PolicyKeys.QUEUE_VERSION,
-                isIntegerAtLeast(1).and(value -> ((Number) value).longValue() <= 2),
+                intAtLeast(1).and(value -> ((Number) value).longValue() <= 2),
                 " is not a valid queue-version value");
         put(
                 checks,
                 PolicyKeys.QUEUE_MASTER_LOCATOR,
-                isOneOf("min-masters", "client-local", "random"),
+                oneOf("min-masters", "client-local", "random"),
                 " invalid queue-master-locator value");
         put(
                 checks,
                 PolicyKeys.QUEUE_LEADER_LOCATOR,
-                isOneOf("client-local", "balanced", "random", "least-leaders"),
+                oneOf("client-local", "balanced", "random", "least-leaders"),
                 " is not a valid queue leader locator value");
         put(checks, PolicyKeys.MAX_AGE, isString(), " is not a valid max age");
-        put(checks, PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, isIntegerAtLeast(0), " is not a valid segment size");
-        put(checks, PolicyKeys.STREAM_FILTER_SIZE_BYTES, isIntegerAtLeast(0), " is not a valid filter size");
-        put(checks, PolicyKeys.CONSUMER_TIMEOUT, isIntegerAtLeast(0), " is not a valid consumer timeout");
-        put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, isIntegerAtLeast(1), " is not a valid cluster size");
-        put(checks, PolicyKeys.TARGET_GROUP_SIZE, isIntegerAtLeast(0), " is not a valid target group size");
+        put(checks, PolicyKeys.STREAM_MAX_SEGMENT_SIZE_BYTES, intAtLeast(0), " is not a valid segment size");
+        put(checks, PolicyKeys.STREAM_FILTER_SIZE_BYTES, intAtLeast(0), " is not a valid filter size");
+        put(checks, PolicyKeys.CONSUMER_TIMEOUT, intAtLeast(0), " is not a valid consumer timeout");
+        put(checks, PolicyKeys.INITIAL_CLUSTER_SIZE, intAtLeast(1), " is not a valid cluster size");
+        put(checks, PolicyKeys.TARGET_GROUP_SIZE, intAtLeast(0), " is not a valid target group size");
         return checks;
     }
 
     private static void put(Map<String, Check> checks, String key, Predicate<Object> isValid, String suffix) {
-        checks.put(key, checkWithSuffix(isValid, suffix));
+        checks.put(key, expect(isValid, suffix));
     }
 
     private static List<Map.Entry<String, Check>> mirroringChecks() {
         return List.of(
                 Map.entry(
                         PolicyKeys.HA_SYNC_MODE,
-                        checkWithPrefix(
-                                isOneOf("manual", "automatic"),
+                        expectWithPrefix(
+                                oneOf("manual", "automatic"),
                                 "ha-sync-mode must be \"manual\" or \"automatic\", got ")),
                 Map.entry(PolicyKeys.HA_SYNC_BATCH_SIZE, positiveIntegerCheck(PolicyKeys.HA_SYNC_BATCH_SIZE)),
                 Map.entry(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN, promotionCheck(PolicyKeys.HA_PROMOTE_ON_SHUTDOWN)),
@@ -264,36 +261,35 @@ public final class PolicyValidation {
                 Map.entry(PolicyKeys.HA_MIN_IN_SYNC, positiveIntegerCheck(PolicyKeys.HA_MIN_IN_SYNC)),
                 Map.entry(
                         PolicyKeys.HA_REPLACE_LOST,
-                        checkWithPrefix(Boolean.class::isInstance, "ha-replace-lost must be true or false, got ")));
+                        expectWithPrefix(Boolean.class::isInstance, "ha-replace-lost must be true or false, got ")));
     }
 
     private static Map<String, Check> federationChecks() {
         return Map.of(
-                PolicyKeys.FEDERATION_UPSTREAM, checkWithSuffix(isString(), " is not a valid federation upstream name"),
-                PolicyKeys.FEDERATION_UPSTREAM_SET,
-                        checkWithSuffix(isString(), " is not a valid federation upstream set name"),
+                PolicyKeys.FEDERATION_UPSTREAM, expect(isString(), " is not a valid federation upstream name"),
+                PolicyKeys.FEDERATION_UPSTREAM_SET, expect(isString(), " is not a valid federation upstream set name"),
                 PolicyKeys.FEDERATION_UPSTREAM_PATTERN,
-                        checkWithSuffix(
+                        expect(
                                 value -> value instanceof String pattern
                                         && checkPattern(pattern).isEmpty(),
                                 " is not a valid federation upstream pattern"));
     }
 
     private static Check promotionCheck(String key) {
-        return checkWithPrefix(isOneOf("always", "when-synced"), key + " must be \"always\" or \"when-synced\", got ");
+        return expectWithPrefix(oneOf("always", "when-synced"), key + " must be \"always\" or \"when-synced\", got ");
     }
 
     private static Check positiveIntegerCheck(String key) {
-        return value -> isIntegerAtLeast(1).test(value)
+        return value -> intAtLeast(1).test(value)
                 ? Optional.empty()
                 : Optional.of(key + " takes an integer greater than 0, " + ErlangText.of(value) + " given");
     }
 
-    private static Check checkWithSuffix(Predicate<Object> isValid, String message) {
+    private static Check expect(Predicate<Object> isValid, String message) {
         return value -> isValid.test(value) ? Optional.empty() : Optional.of(ErlangText.of(value) + message);
     }
 
-    private static Check checkWithPrefix(Predicate<Object> isValid, String message) {
+    private static Check expectWithPrefix(Predicate<Object> isValid, String message) {
         return value -> isValid.test(value) ? Optional.empty() : Optional.of(message + ErlangText.of(value));
     }
 
@@ -306,11 +302,11 @@ public final class PolicyValidation {
         return value -> value instanceof String text && ShortString.fits(text);
     }
 
-    private static Predicate<Object> isOneOf(String... allowed) {
+    private static Predicate<Object> oneOf(String... allowed) {
         return value -> value instanceof String text && List.of(allowed).contains(text);
     }
 
-    private static Predicate<Object> isIntegerAtLeast(long min) {
+    private static Predicate<Object> intAtLeast(long min) {
         return value -> (value instanceof Long || value instanceof Integer || value instanceof Short)
                 && ((Number) value).longValue() >= min;
     }

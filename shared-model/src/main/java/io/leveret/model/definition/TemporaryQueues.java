@@ -7,8 +7,7 @@ public final class TemporaryQueues {
     private TemporaryQueues() {}
 
     /** Returns true for exclusive queues and typical reply queues, which are transient and deleted after use. */
-    public static boolean includes(
-            boolean isExclusive, boolean isDurable, boolean isAutoDelete, Map<String, ?> arguments) {
-        return isExclusive || (!isDurable && (isAutoDelete || arguments.containsKey("x-expires")));
+    public static boolean includes(boolean isExclusive, boolean isDurable, boolean isAutoDelete, Map<String, ?> args) {
+        return isExclusive || (!isDurable && (isAutoDelete || args.containsKey("x-expires")));
     }
 }

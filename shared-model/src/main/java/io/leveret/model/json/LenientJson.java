@@ -51,13 +51,13 @@ public final class LenientJson {
     private final int maxValues;
     private final @Nullable UnaryOperator<Object> compactor;
     private int valueCount;
-    private int position;
+    private int pos;
 
     private LenientJson(String text, int maxValues, @Nullable UnaryOperator<Object> compactor) {
         this.maxValues = maxValues;
         this.compactor = compactor;
         this.text = text;
-        this.position = contentStart();
+        this.pos = contentStart();
     }
 
     /** Parses UTF-8 encoded JSON. */
@@ -96,7 +96,7 @@ public final class LenientJson {
 
     private @Nullable Object parseDocument() throws NotJsonException {
         Object value = parseValue(0);
-        if (skipWhitespaceAndPeek() != END) {
+        if (peekToken() != END) {
             throw unexpected("the end of the text");
         }
         return value;
@@ -104,12 +104,12 @@ public final class LenientJson {
 
     /** Parses one value. {@code depth} is the number of enclosing objects and lists. */
     private @Nullable Object parseValue(int depth) throws NotJsonException {
-        int next = skipWhitespaceAndPeek();
+        int next = peekToken();
         if ((next == '{' || next == '[') && depth == DEPTH_MAX) {
-            throw syntaxError(position, "objects and lists are nested more than " + DEPTH_MAX + " deep");
+            throw syntaxError(pos, "objects and lists are nested more than " + DEPTH_MAX + " deep");
         }
         if (++valueCount > maxValues) {
-            throw syntaxError(position, "there are more than " + maxValues + " values");
+            throw syntaxError(pos, "there are more than " + maxValues + " values");
         }
         return switch (next) {
             case '{' -> parseObject(depth + 1);
@@ -121,27 +121,27 @@ public final class LenientJson {
 
     private Map<String, @Nullable Object> parseObject(int depth) throws NotJsonException {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
-        position++;
-        while (skipWhitespaceAndPeek() != '}') {
+        pos++;
+        while (peekToken() != '}') {
             if (peek() != '"' && peek() != '\'') {
                 throw unexpected("a name in quotes or '}'");
             }
             String name = internedKeys.computeIfAbsent(parseString(), key -> key);
-            if (skipWhitespaceAndPeek() != ':') {
+            if (peekToken() != ':') {
                 throw unexpected("':'");
             }
-            position++;
+            pos++;
             members.put(name, parseValue(depth));
             skipSeparator('}');
         }
-        position++;
+        pos++;
         return members;
     }
 
     private List<@Nullable Object> parseList(int depth) throws NotJsonException {
         List<@Nullable Object> elements = new ArrayList<>();
-        position++;
-        while (skipWhitespaceAndPeek() != ']') {
+        pos++;
+        while (peekToken() != ']') {
             int countBefore = valueCount;
             Object element = parseValue(depth);
             if (compactor != null && element != null && depth == 2) {
@@ -151,49 +151,49 @@ public final class LenientJson {
             elements.add(element);
             skipSeparator(']');
         }
-        position++;
+        pos++;
         return elements;
     }
 
     /** Skips a comma. The closing bracket is left for the caller. */
     private void skipSeparator(char end) throws NotJsonException {
-        int next = skipWhitespaceAndPeek();
+        int next = peekToken();
         if (next == ',') {
-            position++;
+            pos++;
         } else if (next != end) {
             throw unexpected("',' or '" + end + "'");
         }
     }
 
     private String parseString() throws NotJsonException {
-        int start = position++;
+        int start = pos++;
         char quote = text.charAt(start);
         String plain = readUnescaped(start);
         if (peek() == quote) {
-            position++;
+            pos++;
             return plain;
         }
         StringBuilder unescaped = new StringBuilder(plain);
         while (peek() != quote) {
-            position++;
+            pos++;
             unescape(unescaped);
             unescaped.append(readUnescaped(start));
         }
-        position++;
+        pos++;
         return unescaped.toString();
     }
 
     /** Reads a string's characters up to the next backslash or the closing quote. */
     private String readUnescaped(int start) throws NotJsonException {
         char quote = text.charAt(start);
-        int runStart = position;
+        int runStart = pos;
         while (peek() != quote && peek() != '\\') {
             if (peek() == END) {
                 throw syntaxError(start, "a string without its closing " + quote);
             }
-            position++;
+            pos++;
         }
-        return text.substring(runStart, position);
+        return text.substring(runStart, pos);
     }
 
     /** Decodes the escape after a backslash. An unknown escape is not consumed, so it is kept as literal text. */
@@ -207,7 +207,7 @@ public final class LenientJson {
             case 'r' -> out.append('\r');
             case 't' -> out.append('\t');
             default -> {
-                if (escaped != 'u' || codeUnitAt(position) < 0) {
+                if (escaped != 'u' || codeUnitAt(pos) < 0) {
                     out.append('\\');
                     return;
                 }
@@ -215,21 +215,21 @@ public final class LenientJson {
                 return;
             }
         }
-        position++;
+        pos++;
     }
 
     /** Decodes a Unicode escape. As in RabbitMQ, a lone surrogate is replaced, because UTF-8 cannot encode it. */
     private void unescapeUnicode(StringBuilder out) {
-        char unit = (char) codeUnitAt(position);
-        position += 5;
+        char unit = (char) codeUnitAt(pos);
+        pos += 5;
         if (!Character.isSurrogate(unit)) {
             out.append(unit);
             return;
         }
-        int low = peek() == '\\' ? codeUnitAt(position + 1) : -1;
+        int low = peek() == '\\' ? codeUnitAt(pos + 1) : -1;
         if (Character.isHighSurrogate(unit) && low >= 0 && Character.isLowSurrogate((char) low)) {
             out.append(unit).append((char) low);
-            position += 6;
+            pos += 6;
         } else {
             out.append(REPLACEMENT);
         }
@@ -249,32 +249,32 @@ public final class LenientJson {
     }
 
     private Object parseNumber() throws NotJsonException {
-        int start = position;
+        int start = pos;
         if (peek() == '-') {
-            position++;
+            pos++;
         }
         if (peek() == '0') {
-            position++;
+            pos++;
         } else {
             skipDigits();
         }
-        int integerEnd = position;
+        int integerEnd = pos;
         if (peek() == '.') {
-            position++;
+            pos++;
             skipDigits();
         }
         if (peek() == 'e' || peek() == 'E') {
-            position++;
+            pos++;
             if (peek() == '+' || peek() == '-') {
-                position++;
+                pos++;
             }
             skipDigits();
         }
-        if (position - start > MAX_NUMBER_LENGTH) {
+        if (pos - start > MAX_NUMBER_LENGTH) {
             throw syntaxError(start, "a number of more than " + MAX_NUMBER_LENGTH + " characters");
         }
-        String number = text.substring(start, position);
-        if (position == integerEnd) {
+        String number = text.substring(start, pos);
+        if (pos == integerEnd) {
             return narrow(new BigInteger(number));
         }
         Double value = Double.valueOf(number);
@@ -296,20 +296,20 @@ public final class LenientJson {
             throw unexpected("a digit");
         }
         while (isDigit(peek())) {
-            position++;
+            pos++;
         }
     }
 
-    private static boolean isDigit(int character) {
-        return character >= '0' && character <= '9';
+    private static boolean isDigit(int c) {
+        return c >= '0' && c <= '9';
     }
 
     private @Nullable Object parseLiteral() throws NotJsonException {
-        int start = position;
-        while (position < text.length() && Character.isLetterOrDigit(text.charAt(position))) {
-            position++;
+        int start = pos;
+        while (pos < text.length() && Character.isLetterOrDigit(text.charAt(pos))) {
+            pos++;
         }
-        String token = text.substring(start, position);
+        String token = text.substring(start, pos);
         switch (token) {
             case "true":
                 return true;
@@ -326,17 +326,17 @@ public final class LenientJson {
 
     /** Returns the current character without consuming it, or {@link #END}. */
     private int peek() {
-        return position < text.length() ? text.charAt(position) : END;
+        return pos < text.length() ? text.charAt(pos) : END;
     }
 
     /** Skips whitespace and comments, and returns the next character or {@link #END}. */
-    private int skipWhitespaceAndPeek() throws NotJsonException {
+    private int peekToken() throws NotJsonException {
         while (true) {
             int next = peek();
             if (next == '/') {
                 skipComment();
             } else if (next == ' ' || next == '\n' || next == '\r' || next == '\t') {
-                position++;
+                pos++;
             } else {
                 return next;
             }
@@ -344,15 +344,15 @@ public final class LenientJson {
     }
 
     private void skipComment() throws NotJsonException {
-        if (text.startsWith("//", position)) {
-            int end = text.indexOf('\n', position);
-            position = end < 0 ? text.length() : end;
-        } else if (text.startsWith("/*", position)) {
-            int end = text.indexOf("*/", position + 2);
+        if (text.startsWith("//", pos)) {
+            int end = text.indexOf('\n', pos);
+            pos = end < 0 ? text.length() : end;
+        } else if (text.startsWith("/*", pos)) {
+            int end = text.indexOf("*/", pos + 2);
             if (end < 0) {
-                throw syntaxError(position, "a comment without its closing */");
+                throw syntaxError(pos, "a comment without its closing */");
             }
-            position = end + 2;
+            pos = end + 2;
         } else {
             throw unexpected("a comment after '/'");
         }
@@ -360,13 +360,12 @@ public final class LenientJson {
 
     private NotJsonException unexpected(String expected) {
         String found = "end of the text";
-        if (position < text.length()) {
-            int character = text.codePointAt(position);
-            boolean isVisible =
-                    character > ' ' && !Character.isISOControl(character) && !Character.isSpaceChar(character);
-            found = isVisible ? "'" + Character.toString(character) + "'" : String.format("U+%04X", character);
+        if (pos < text.length()) {
+            int c = text.codePointAt(pos);
+            boolean isVisible = c > ' ' && !Character.isISOControl(c) && !Character.isSpaceChar(c);
+            found = isVisible ? "'" + Character.toString(c) + "'" : String.format("U+%04X", c);
         }
-        return syntaxError(position, "unexpected " + found + ", expected " + expected);
+        return syntaxError(pos, "unexpected " + found + ", expected " + expected);
     }
 
     private static String quote(String token) {

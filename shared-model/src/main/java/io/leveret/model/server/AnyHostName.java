@@ -34,10 +34,9 @@ public class AnyHostName extends Http11NioProtocol {
                     return;
                 }
                 // Substitute a valid host name, so that Tomcat still validates the port.
-                byte[] substituteBytes =
-                        ("host" + matcher.group().substring(matcher.end(1))).getBytes(StandardCharsets.US_ASCII);
+                byte[] bytes = ("host" + matcher.group().substring(matcher.end(1))).getBytes(StandardCharsets.US_ASCII);
                 MessageBytes substitute = MessageBytes.newInstance();
-                substitute.setBytes(substituteBytes, 0, substituteBytes.length);
+                substitute.setBytes(bytes, 0, bytes.length);
                 super.parseHost(substitute);
                 request.serverName().setString(matcher.group(1));
             }

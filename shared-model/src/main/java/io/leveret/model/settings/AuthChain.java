@@ -48,7 +48,7 @@ final class AuthChain {
     }
 
     /** @throws IllegalArgumentException with the reason, if the setting is invalid */
-    void put(Setting setting, String variable, Map<String, String> variables) {
+    void put(Setting setting, String variable, Map<String, String> vars) {
         String[] keyParts = (setting.key() + "..").split("\\.", -1);
         if (variable.equals(CACHED_BACKEND_VARIABLE)) {
             if (keyParts[2].isEmpty()) {
@@ -56,7 +56,7 @@ final class AuthChain {
             } else {
                 cached.set(keyParts[2], parseBackend(setting.value()));
             }
-            variables.put(CACHED_BACKEND_VARIABLE, cached.toString());
+            vars.put(CACHED_BACKEND_VARIABLE, cached.toString());
             return;
         }
         if (keyParts[1].isEmpty() && ErlangTerm.parse(setting.value()) instanceof Sequence list) {
@@ -66,7 +66,7 @@ final class AuthChain {
         } else {
             throw new IllegalArgumentException("the position in the chain must be a number, as in auth_backends.1");
         }
-        variables.put(
+        vars.put(
                 CHAIN_VARIABLE,
                 chain.isEmpty()
                         ? "none"
@@ -87,11 +87,11 @@ final class AuthChain {
         return parseBackend(term.word());
     }
 
-    private static String parseBackend(String configuredName) {
-        String name = configuredName.replaceFirst("^rabbit_auth_backend_", "").replaceFirst("^oauth$", "oauth2");
+    private static String parseBackend(String configured) {
+        String name = configured.replaceFirst("^rabbit_auth_backend_", "").replaceFirst("^oauth$", "oauth2");
         if (!BACKENDS.contains(name)) {
             throw new IllegalArgumentException(
-                    "Leveret has no backend '" + configuredName + "'. It has " + String.join(", ", BACKENDS));
+                    "Leveret has no backend '" + configured + "'. It has " + String.join(", ", BACKENDS));
         }
         return name;
     }

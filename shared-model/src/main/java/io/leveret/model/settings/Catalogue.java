@@ -75,7 +75,7 @@ final class Catalogue {
     boolean hasSection(String key) {
         String section = key.replaceFirst("\\..*", "");
         return find(key, "") != null
-                || rules.keySet().stream().anyMatch(each -> each.equals(section) || each.startsWith(section + "."));
+                || rules.keySet().stream().anyMatch(known -> known.equals(section) || known.startsWith(section + "."));
     }
 
     Map<String, SettingRule> all() {
@@ -87,12 +87,12 @@ final class Catalogue {
     String findSimilar(String key) {
         String best = null;
         int bestDistance = 1 + key.length() / 4;
-        for (String each : rules.keySet()) {
-            boolean extendsKey = each.startsWith(key + ".") && !each.endsWith("*");
-            int distance = extendsKey ? 0 : EditDistance.between(key, each);
-            if (!each.contains("=") && distance < bestDistance) {
+        for (String known : rules.keySet()) {
+            boolean extendsKey = known.startsWith(key + ".") && !known.endsWith("*");
+            int distance = extendsKey ? 0 : EditDistance.between(key, known);
+            if (!known.contains("=") && distance < bestDistance) {
                 bestDistance = distance;
-                best = each.replace("*", "1");
+                best = known.replace("*", "1");
             }
         }
         return best;

@@ -88,14 +88,14 @@ final class ClassicFormat {
             errors.add(file + ":1 this should be a list of applications with their settings");
             return;
         }
-        for (ErlangTerm each : applications.elements()) {
-            if (each instanceof Tuple pair
+        for (ErlangTerm application : applications.elements()) {
+            if (application instanceof Tuple pair
                     && pair.elements().size() == 2
                     && pair.elements().get(0) instanceof Atom name
                     && pair.elements().get(1) instanceof Sequence settings) {
                 format.readApplication(name.name(), settings, errors);
             } else {
-                errors.add(file + ":" + (each instanceof Tuple tuple ? tuple.line() : 1)
+                errors.add(file + ":" + (application instanceof Tuple tuple ? tuple.line() : 1)
                         + " this should be {application, [settings]}");
             }
         }
@@ -123,11 +123,11 @@ final class ClassicFormat {
 
     private void clear(String key) {
         // Keep this key, because in RabbitMQ it is the separate setting ssl_hostname_verification.
-        Setting preserved =
+        Setting verification =
                 key.matches("auth_(ldap|http)\\.ssl_options") ? target.get(key + ".hostname_verification") : null;
         target.clear(key);
-        if (preserved != null) {
-            target.put(preserved);
+        if (verification != null) {
+            target.put(verification);
         }
     }
 
@@ -174,7 +174,7 @@ final class ClassicFormat {
         }
         return elements.size() == IPV6_GROUPS
                 ? components
-                        .map(each -> Integer.toHexString(Integer.parseInt(each)))
+                        .map(group -> Integer.toHexString(Integer.parseInt(group)))
                         .collect(Collectors.joining(":"))
                 : components.collect(Collectors.joining("."));
     }

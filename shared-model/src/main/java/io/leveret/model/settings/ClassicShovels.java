@@ -24,13 +24,13 @@ final class ClassicShovels {
 
     /** @throws IllegalArgumentException when a term has the wrong shape */
     static String toJson(ErlangTerm shovels) {
-        Map<String, String> shovelsByName = new LinkedHashMap<>();
+        Map<String, String> byName = new LinkedHashMap<>();
         properties(shovels).forEach((name, shovel) -> {
             Map<String, String> keys = new LinkedHashMap<>();
             add("", shovel, keys);
-            shovelsByName.put(name, toJsonObject(keys));
+            byName.put(name, toJsonObject(keys));
         });
-        return toJsonObject(shovelsByName);
+        return toJsonObject(byName);
     }
 
     private static void add(String prefix, ErlangTerm settings, Map<String, String> keys) {
@@ -130,9 +130,7 @@ final class ClassicShovels {
 
     private static String toJsonString(String text) {
         return text.codePoints()
-                .mapToObj(each -> each < ' ' || each == '"' || each == '\\'
-                        ? "\\u%04x".formatted(each)
-                        : Character.toString(each))
+                .mapToObj(c -> c < ' ' || c == '"' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
                 .collect(Collectors.joining("", "\"", "\""));
     }
 }

@@ -20,7 +20,7 @@ final class ConfFormat {
      * Parses a file and adds its settings to {@code target}.
      *
      * @param file the file name, for error messages
-     * @param includeHandler called to read an included file before the next line is parsed
+     * @param onInclude called to read an included file before the next line is parsed
      * @param errors receives the errors
      * @param warnings receives warnings about input that is valid but probably unintended
      */
@@ -28,7 +28,7 @@ final class ConfFormat {
             String file,
             String text,
             List<Setting> target,
-            Consumer<Setting> includeHandler,
+            Consumer<Setting> onInclude,
             List<String> errors,
             List<String> warnings) {
         int lineNumber = 0;
@@ -41,7 +41,7 @@ final class ConfFormat {
             String location = file + ":" + lineNumber;
             Matcher includeMatcher = INCLUDE.matcher(stripped);
             if (includeMatcher.matches()) {
-                includeHandler.accept(new Setting(location, "include", includeMatcher.group(1)));
+                onInclude.accept(new Setting(location, "include", includeMatcher.group(1)));
                 continue;
             }
             Matcher lineMatcher = LINE.matcher(stripped);

@@ -12,12 +12,10 @@ public final class EnabledPlugins {
     private EnabledPlugins() {}
 
     /** Returns the path of the file for the given environment, or null if none is configured. */
-    public static @Nullable Path file(Map<String, String> environment) {
-        String configuredPath = environment.getOrDefault("RABBITMQ_ENABLED_PLUGINS_FILE", "");
-        String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
-        return !configuredPath.isBlank()
-                ? Path.of(configuredPath)
-                : directory.isBlank() ? null : Path.of(directory, "enabled_plugins");
+    public static @Nullable Path file(Map<String, String> env) {
+        String path = env.getOrDefault("RABBITMQ_ENABLED_PLUGINS_FILE", "");
+        String dir = env.getOrDefault(SettingFiles.DIR_VARIABLE, "");
+        return !path.isBlank() ? Path.of(path) : dir.isBlank() ? null : Path.of(dir, "enabled_plugins");
     }
 
     /**

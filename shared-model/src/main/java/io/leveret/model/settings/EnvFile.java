@@ -27,37 +27,35 @@ final class EnvFile {
 
     private static final Pattern QUOTED_TOKEN = Pattern.compile("\\\\[$`\"\\\\]?|" + EXPANSION + "|[^\\\\$`]+");
 
-    private final Map<String, String> shellVariables;
+    private final Map<String, String> shellVars;
     private final Map<String, String> assigned = new HashMap<>();
-    private final Set<String> knownVariables = Catalogue.ofVariables().all().keySet();
+    private final Set<String> knownVars = Catalogue.ofVariables().all().keySet();
     private final String host;
     private final SettingsReport report;
 
-    private EnvFile(Map<String, String> environment, String host, SettingsReport report) {
-        this.shellVariables = new HashMap<>(environment);
+    private EnvFile(Map<String, String> env, String host, SettingsReport report) {
+        this.shellVars = new HashMap<>(env);
         this.host = host;
         this.report = report;
-        shellVariables.putIfAbsent("HOSTNAME", host);
+        shellVars.putIfAbsent("HOSTNAME", host);
     }
 
     /** Returns the environment merged with the file's variables. The environment takes precedence. */
-    static Map<String, String> addTo(Map<String, String> environment, String host, SettingsReport report) {
-        String configuredPath = environment.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
-        String directory = environment.getOrDefault(SettingFiles.DIRECTORY_VARIABLE, "");
-        Path file = configuredPath.isBlank() ? Path.of(directory, "rabbitmq-env.conf") : Path.of(configuredPath);
-        if ((configuredPath.isBlank() && directory.isBlank()) || !Files.isRegularFile(file)) {
-            return environment;
+    static Map<String, String> addTo(Map<String, String> env, String host, SettingsReport report) {
+        String path = env.getOrDefault("RABBITMQ_CONF_ENV_FILE", "");
+        String dir = env.getOrDefault(SettingFiles.DIR_VARIABLE, "");
+        Path file = path.isBlank() ? Path.of(dir, "rabbitmq-env.conf") : Path.of(path);
+        if ((path.isBlank() && dir.isBlank()) || !Files.isRegularFile(file)) {
+            return env;
         }
-        EnvFile reader = new EnvFile(environment, host, report);
+        EnvFile reader = new EnvFile(env, host, report);
         List<String> lines = SettingsText.read(file, report).lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             reader.readLine(file.getFileName() + ":" + (i + 1), lines.get(i).strip());
         }
-        Map<String, String> merged = new HashMap<>(environment);
-        reader.assigned.forEach((name, value) -> merged.merge(
-                name,
-                value,
-                (environmentValue, fileValue) -> environmentValue.isBlank() ? fileValue : environmentValue));
+        Map<String, String> merged = new HashMap<>(env);
+        reader.assigned.forEach((name, value) ->
+                merged.merge(name, value, (envValue, fileValue) -> envValue.isBlank() ? fileValue : envValue));
         return merged;
     }
 
@@ -80,9 +78,9 @@ final class EnvFile {
             return;
         }
         String name = assignment.group(1);
-        shellVariables.put(name, value.toString());
+        shellVars.put(name, value.toString());
         String prefixedName = name.startsWith(PREFIX) ? name : PREFIX + name;
-        if (knownVariables.contains(prefixedName) || knownVariables.contains(prefixedName.replaceFirst("_FILE$", ""))) {
+        if (knownVars.contains(prefixedName) || knownVars.contains(prefixedName.replaceFirst("_FILE$", ""))) {
             assigned.put(prefixedName, value.toString());
         } else {
             report.addIgnored(new Setting(location, name, ""), "only later lines of the file can use it");
@@ -115,7 +113,7 @@ final class EnvFile {
         }
         if (VARIABLE.matcher(token).matches()) {
             String[] parts = token.replaceAll("[${}]", "").split(":-", 2);
-            String value = shellVariables.getOrDefault(parts[0], "");
+            String value = shellVars.getOrDefault(parts[0], "");
             return value.isEmpty() && parts.length > 1 ? parts[1] : value;
         }
         return token.startsWith("\\") ? token.substring(token.length() - 1) : token;

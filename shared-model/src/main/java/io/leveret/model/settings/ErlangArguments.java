@@ -9,23 +9,22 @@ final class ErlangArguments {
 
     private ErlangArguments() {}
 
-    /** @param argumentsVariable the environment variable that holds the arguments */
-    static void read(
-            Setting argumentsVariable, SettingMap target, Map<String, String> variables, SettingsReport report) {
-        for (String group : BEFORE_FLAG.split(argumentsVariable.value().strip(), -1)) {
+    /** @param args the environment variable that holds the arguments */
+    static void read(Setting args, SettingMap target, Map<String, String> vars, SettingsReport report) {
+        for (String group : BEFORE_FLAG.split(args.value().strip(), -1)) {
             String[] tokens = group.split("\\s+", -1);
             if (tokens[0].equals("-setcookie") && tokens.length == 2) {
-                variables.putIfAbsent("LEVERET_SECRET", Cookie.secret(tokens[1]));
+                vars.putIfAbsent("LEVERET_SECRET", Cookie.secret(tokens[1]));
             } else if (tokens[0].equals("-proto_dist") && group.contains("_tls")) {
-                report.recordClusterTlsRequest(new Setting(argumentsVariable.location(), tokens[0], ""));
+                report.recordClusterTlsRequest(new Setting(args.location(), tokens[0], ""));
             } else if (tokens[0].startsWith("-rabbit") || tokens[0].equals("-kernel")) {
                 for (int i = 1; i < tokens.length; i += 2) {
-                    Setting setting = new Setting(
-                            argumentsVariable.location(), tokens[i], i + 1 < tokens.length ? tokens[i + 1] : "");
+                    Setting setting =
+                            new Setting(args.location(), tokens[i], i + 1 < tokens.length ? tokens[i + 1] : "");
                     add(tokens[0].substring(1), setting, target, report);
                 }
             } else {
-                report.addIgnored(new Setting(argumentsVariable.location(), tokens[0], ""), "there is no Erlang");
+                report.addIgnored(new Setting(args.location(), tokens[0], ""), "there is no Erlang");
             }
         }
     }

@@ -9,7 +9,7 @@ final class ErlangTermReader {
     private static final String DELIMITERS = "[]{}(),<>\"'%=";
 
     private final String text;
-    private int position;
+    private int pos;
     private int line = 1;
 
     private ErlangTermReader(String text) {
@@ -37,7 +37,7 @@ final class ErlangTermReader {
         ErlangTerm term = reader.parseTerm(0);
         reader.expect('.');
         reader.skipWhitespace();
-        if (reader.position < reader.text.length()) {
+        if (reader.pos < reader.text.length()) {
             throw reader.syntaxError("unexpected text after the final full stop");
         }
         return term;
@@ -51,18 +51,18 @@ final class ErlangTermReader {
         int startLine = line;
         switch (peek()) {
             case '[' -> {
-                position++;
+                pos++;
                 return new ErlangTerm.Sequence(parseElements(']', depth));
             }
             case '{' -> {
-                position++;
+                pos++;
                 return new ErlangTerm.Tuple(parseElements('}', depth), startLine);
             }
             case '"' -> {
                 return new ErlangTerm.Text(parseString());
             }
             case '#' -> {
-                position++;
+                pos++;
                 return parseMap(depth);
             }
             case '\'' -> {
@@ -90,7 +90,7 @@ final class ErlangTermReader {
                 throw syntaxError("a comma or '" + end + "' is missing");
             }
         }
-        position++;
+        pos++;
         return List.copyOf(elements);
     }
 
@@ -99,8 +99,8 @@ final class ErlangTermReader {
         expect('<');
         skipWhitespace();
         String value = parseString();
-        if (text.startsWith("/utf8", position)) {
-            position += "/utf8".length();
+        if (text.startsWith("/utf8", pos)) {
+            pos += "/utf8".length();
         }
         expect('>');
         expect('>');
@@ -122,7 +122,7 @@ final class ErlangTermReader {
             pairs.add(new ErlangTerm.Tuple(List.of(key, parseTerm(depth + 1)), startLine));
             skipWhitespace();
         }
-        position++;
+        pos++;
         return new ErlangTerm.Sequence(List.copyOf(pairs));
     }
 
@@ -138,31 +138,31 @@ final class ErlangTermReader {
 
     private String parseQuoted(char quote) throws TermSyntaxException {
         StringBuilder value = new StringBuilder();
-        position++;
+        pos++;
         while (peek() != quote) {
-            char character = next();
-            value.append(character == '\\' ? unescape(next()) : character);
+            char c = next();
+            value.append(c == '\\' ? unescape(next()) : c);
         }
-        position++;
+        pos++;
         return value.toString();
     }
 
-    private static char unescape(char character) {
-        return switch (character) {
+    private static char unescape(char c) {
+        return switch (c) {
             case 'n' -> '\n';
             case 't' -> '\t';
             case 'r' -> '\r';
             case 's' -> ' ';
-            default -> character;
+            default -> c;
         };
     }
 
     private ErlangTerm parseAtomOrNumber() throws TermSyntaxException {
-        int start = position;
-        while (position < text.length() && !isTokenEnd(text.charAt(position))) {
-            position++;
+        int start = pos;
+        while (pos < text.length() && !isTokenEnd(text.charAt(pos))) {
+            pos++;
         }
-        String token = text.substring(start, position);
+        String token = text.substring(start, pos);
         if (token.isEmpty()) {
             throw syntaxError("'" + peek() + "' is not expected here");
         }
@@ -173,12 +173,9 @@ final class ErlangTermReader {
     }
 
     /** Returns whether the character ends a token. A full stop does, unless a digit follows as in a number. */
-    private boolean isTokenEnd(char character) {
-        boolean isInNumber =
-                character == '.' && position + 1 < text.length() && Character.isDigit(text.charAt(position + 1));
-        return Character.isWhitespace(character)
-                || DELIMITERS.indexOf(character) >= 0
-                || (character == '.' && !isInNumber);
+    private boolean isTokenEnd(char c) {
+        boolean isInNumber = c == '.' && pos + 1 < text.length() && Character.isDigit(text.charAt(pos + 1));
+        return Character.isWhitespace(c) || DELIMITERS.indexOf(c) >= 0 || (c == '.' && !isInNumber);
     }
 
     private void expect(char expected) throws TermSyntaxException {
@@ -186,36 +183,36 @@ final class ErlangTermReader {
         if (peek() != expected) {
             throw syntaxError("'" + expected + "' is missing before '" + peek() + "'");
         }
-        position++;
+        pos++;
     }
 
     private char peek() throws TermSyntaxException {
-        if (position >= text.length()) {
+        if (pos >= text.length()) {
             throw syntaxError("unexpected end of file");
         }
-        return text.charAt(position);
+        return text.charAt(pos);
     }
 
     private char next() throws TermSyntaxException {
-        char character = peek();
-        position++;
-        if (character == '\n') {
+        char c = peek();
+        pos++;
+        if (c == '\n') {
             line++;
         }
-        return character;
+        return c;
     }
 
     /** Skips whitespace and {@code %} comments. */
     private void skipWhitespace() {
         boolean isComment = false;
-        while (position < text.length()) {
-            char character = text.charAt(position);
-            isComment = (isComment || character == '%') && character != '\n';
-            if (!isComment && !Character.isWhitespace(character)) {
+        while (pos < text.length()) {
+            char c = text.charAt(pos);
+            isComment = (isComment || c == '%') && c != '\n';
+            if (!isComment && !Character.isWhitespace(c)) {
                 return;
             }
-            line += character == '\n' ? 1 : 0;
-            position++;
+            line += c == '\n' ? 1 : 0;
+            pos++;
         }
     }
 

@@ -23,20 +23,16 @@ final class ListenerResolver {
     private static final String NONE = "none";
     private static final String TRUE = "true";
 
-    private final Map<String, String> environment;
+    private final Map<String, String> env;
     private final SettingMap settings;
-    private final Map<String, String> variables;
+    private final Map<String, String> vars;
     private final SettingsReport report;
 
-    /** @param environment the process environment, whose Leveret variables override {@code variables} */
-    ListenerResolver(
-            Map<String, String> environment,
-            SettingMap settings,
-            Map<String, String> variables,
-            SettingsReport report) {
-        this.environment = environment;
+    /** @param env the process environment, whose Leveret variables override {@code vars} */
+    ListenerResolver(Map<String, String> env, SettingMap settings, Map<String, String> vars, SettingsReport report) {
+        this.env = env;
         this.settings = settings;
-        this.variables = variables;
+        this.vars = vars;
         this.report = report;
     }
 
@@ -85,7 +81,7 @@ final class ListenerResolver {
     /** Resolves the listeners. Call after the individual keys have been translated. */
     void resolve() {
         if (hasValue("listeners.tcp", NONE)) {
-            variables.put("LEVERET_AMQP_PORT", NONE);
+            vars.put("LEVERET_AMQP_PORT", NONE);
         }
         resolveStomp();
         resolveAmqpTls();
@@ -96,21 +92,21 @@ final class ListenerResolver {
 
     private void resolveStomp() {
         if (hasValue("stomp.listeners.tcp", NONE)) {
-            variables.put("LEVERET_STOMP_PORT", NONE);
+            vars.put("LEVERET_STOMP_PORT", NONE);
         }
         if (hasValue("stomp.listeners.ssl", NONE)) {
-            variables.put(STOMP_TLS_PORT, NONE);
+            vars.put(STOMP_TLS_PORT, NONE);
         }
-        if (TRUE.equals(variables.get("LEVERET_WEB_STOMP_TLS_VERIFY_PEER"))) {
-            variables.putIfAbsent("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
+        if (TRUE.equals(vars.get("LEVERET_WEB_STOMP_TLS_VERIFY_PEER"))) {
+            vars.putIfAbsent("LEVERET_WEB_STOMP_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
         }
     }
 
     /** Resolves AMQP over TLS. A certificate is enough in Leveret, but RabbitMQ also requires a listener. */
     private void resolveAmqpTls() {
-        boolean isClosed = !variables.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
-        if (isClosed && variables.containsKey("LEVERET_TLS_CERTIFICATE")) {
-            variables.put("LEVERET_TLS_PORT", NONE); // the certificate may be meant only for STOMP
+        boolean isClosed = !vars.containsKey("LEVERET_TLS_PORT") || hasValue("listeners.ssl", NONE);
+        if (isClosed && vars.containsKey("LEVERET_TLS_CERTIFICATE")) {
+            vars.put("LEVERET_TLS_PORT", NONE); // the certificate may be meant only for STOMP
         }
         if (isClosed
                 && !(isEnabled(Plugins.STOMP)
@@ -118,14 +114,14 @@ final class ListenerResolver {
             settings.all().stream()
                     .filter(setting -> setting.key().matches("ssl_options\\.(certfile|verify)"))
                     .forEach(setting -> report.addIgnored(setting, "no port has TLS without listeners.ssl"));
-            variables.keySet().removeIf(each -> each.matches("[A-Z]+_TLS_.*"));
-        } else if (!TRUE.equals(variables.get(VERIFY_PEER))) {
-            variables.remove("LEVERET_TLS_CA"); // only used to verify clients
-            variables.remove(REQUIRE_PEER_CERT);
-        } else if (fromEnvironment(VERIFY_PEER) == null) {
-            variables.putIfAbsent(REQUIRE_PEER_CERT, TRUE);
+            vars.keySet().removeIf(name -> name.matches("[A-Z]+_TLS_.*"));
+        } else if (!TRUE.equals(vars.get(VERIFY_PEER))) {
+            vars.remove("LEVERET_TLS_CA"); // only used to verify clients
+            vars.remove(REQUIRE_PEER_CERT);
+        } else if (fromEnv(VERIFY_PEER) == null) {
+            vars.putIfAbsent(REQUIRE_PEER_CERT, TRUE);
             // Without EXTERNAL, a certificate does not replace the password.
-            variables.putIfAbsent("LEVERET_AUTH_MECHANISMS", "PLAIN,AMQPLAIN");
+            vars.putIfAbsent("LEVERET_AUTH_MECHANISMS", "PLAIN,AMQPLAIN");
         }
     }
 
@@ -133,47 +129,47 @@ final class ListenerResolver {
     private void resolveAdminTls() {
         Setting port = settings.get(HTTPS_PORT);
         Setting legacySsl = settings.get("management.listener.ssl");
-        boolean hasCertificate = variables.containsKey(ADMIN_CERTIFICATE) || fromEnvironment(ADMIN_CERTIFICATE) != null;
+        boolean hasCertificate = vars.containsKey(ADMIN_CERTIFICATE) || fromEnv(ADMIN_CERTIFICATE) != null;
         if (port != null) {
             if (!hasCertificate) {
                 report.addError(port, "HTTPS needs management.ssl.certfile and management.ssl.keyfile");
-            } else if (variables.put("LEVERET_ADMIN_PORT", port.value()) != null) {
+            } else if (vars.put("LEVERET_ADMIN_PORT", port.value()) != null) {
                 report.addUnsupported(port, "the admin has one port, so the one without TLS stays closed");
             }
         } else if (legacySsl != null && !legacySsl.value().equals(TRUE)) {
-            variables.remove(ADMIN_CERTIFICATE);
+            vars.remove(ADMIN_CERTIFICATE);
         } else if (legacySsl != null && !hasCertificate) {
             report.addError(legacySsl, "HTTPS needs management.listener.ssl_opts.certfile and keyfile");
         }
-        if (TRUE.equals(variables.get(ADMIN_VERIFY)) && fromEnvironment(ADMIN_VERIFY) == null) {
-            variables.putIfAbsent("LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
+        if (TRUE.equals(vars.get(ADMIN_VERIFY)) && fromEnv(ADMIN_VERIFY) == null) {
+            vars.putIfAbsent("LEVERET_ADMIN_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
         }
     }
 
     /** Resolves the metrics ports. Each RabbitMQ key binds one port, but {@code LEVERET_METRICS_BIND} binds both. */
     private void resolveMetrics() {
         if (hasValue("prometheus.tcp.listener", NONE)) {
-            variables.put("LEVERET_METRICS_PORT", NONE);
+            vars.put("LEVERET_METRICS_PORT", NONE);
         }
         if (hasValue("prometheus.ssl.verify", "verify_peer")) {
-            variables.putIfAbsent("LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
+            vars.putIfAbsent("LEVERET_METRICS_TLS_FAIL_IF_NO_PEER_CERT", TRUE);
         }
-        if (fromEnvironment(METRICS_BIND) != null) {
-            variables.remove(METRICS_TLS_BIND);
-        } else if (variables.containsKey(METRICS_BIND) && settings.has("prometheus.ssl.port")) {
-            String defaultBind = fromEnvironment("LEVERET_BIND");
-            variables.putIfAbsent(METRICS_TLS_BIND, defaultBind == null ? "0.0.0.0" : defaultBind);
+        if (fromEnv(METRICS_BIND) != null) {
+            vars.remove(METRICS_TLS_BIND);
+        } else if (vars.containsKey(METRICS_BIND) && settings.has("prometheus.ssl.port")) {
+            String defaultBind = fromEnv("LEVERET_BIND");
+            vars.putIfAbsent(METRICS_TLS_BIND, defaultBind == null ? "0.0.0.0" : defaultBind);
         }
     }
 
     /** Warns if one metrics port is bound to a specific address while the other is open on all addresses. */
     private void warnIfMetricsPortExposed() {
-        if (fromEnvironment(METRICS_BIND) != null || !isWildcard(effectiveValue("LEVERET_BIND", "0.0.0.0"))) {
+        if (fromEnv(METRICS_BIND) != null || !isWildcard(effectiveValue("LEVERET_BIND", "0.0.0.0"))) {
             return;
         }
         boolean isTlsOpen = !effectiveValue("LEVERET_METRICS_TLS_PORT", NONE).equals(NONE);
         String plainPort = effectiveValue("LEVERET_METRICS_PORT", isTlsOpen ? NONE : "15692");
-        if (settings.has("prometheus.ssl.port") && isTlsOpen && fromEnvironment(METRICS_TLS_BIND) == null) {
+        if (settings.has("prometheus.ssl.port") && isTlsOpen && fromEnv(METRICS_TLS_BIND) == null) {
             warnIfOtherPortUnbound("prometheus.tcp.ip", "prometheus.ssl.ip", "HTTPS");
         }
         if (!plainPort.equals(NONE)) {
@@ -194,14 +190,14 @@ final class ListenerResolver {
     }
 
     private String effectiveValue(String variable, String defaultValue) {
-        String value = fromEnvironment(variable);
-        return value == null ? variables.getOrDefault(variable, defaultValue) : value;
+        String value = fromEnv(variable);
+        return value == null ? vars.getOrDefault(variable, defaultValue) : value;
     }
 
     /** Warns if the unauthenticated metrics port is open without its plugin, which RabbitMQ would require. */
     void warnIfMetricsPluginMissing(List<String> plugins, String file) {
         boolean isConfigured = Stream.of("LEVERET_METRICS_PORT", "LEVERET_METRICS_TLS_PORT", METRICS_BIND)
-                .anyMatch(each -> variables.containsKey(each) || fromEnvironment(each) != null);
+                .anyMatch(name -> vars.containsKey(name) || fromEnv(name) != null);
         if (!isConfigured && !plugins.contains("rabbitmq_prometheus")) {
             report.warnings()
                     .add(file + ": rabbitmq_prometheus is not listed, but port 15692 serves metrics without a login."
@@ -214,8 +210,8 @@ final class ListenerResolver {
         return setting != null && setting.value().equals(value);
     }
 
-    private @Nullable String fromEnvironment(String variable) {
-        String value = environment.get(variable);
+    private @Nullable String fromEnv(String variable) {
+        String value = env.get(variable);
         return value == null || value.isBlank() ? null : value;
     }
 }

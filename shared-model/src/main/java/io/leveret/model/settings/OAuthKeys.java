@@ -21,8 +21,7 @@ final class OAuthKeys {
     private static final String KEY_CONFIG = PREFIX + "key_config";
     private static final String SIGNING_KEYS = PREFIX + "signing_keys.";
     /** The keys under {@code key_config}, other than the TLS options. */
-    private static final List<String> KEY_CONFIG_KEYS =
-            List.of("signing_keys", "default_key", "jwks_url", "algorithms");
+    private static final List<String> SUBKEYS = List.of("signing_keys", "default_key", "jwks_url", "algorithms");
 
     private static final Pattern NAMED_ENTRY_KEY = Pattern.compile("auth_oauth2\\.\\w+\\.(.+?)\\.(https\\.)?(\\w+)");
 
@@ -49,23 +48,23 @@ final class OAuthKeys {
             return key;
         }
         String rest = key.substring(KEY_CONFIG.length() + 1);
-        return PREFIX + (KEY_CONFIG_KEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
+        return PREFIX + (SUBKEYS.stream().anyMatch(rest::startsWith) ? "" : "https.") + rest;
     }
 
     /** As in RabbitMQ, a {@code key_config} term replaces all corresponding settings from {@code rabbitmq.conf}. */
     static void clearFor(String key, SettingMap settings) {
         if (key.equals(KEY_CONFIG)) {
-            KEY_CONFIG_KEYS.forEach(each -> settings.clear(PREFIX + each));
+            SUBKEYS.forEach(name -> settings.clear(PREFIX + name));
             settings.clear(PREFIX + "https");
         }
     }
 
-    void add(Setting setting, String variable, Map<String, String> variables, SettingsReport report) {
+    void add(Setting setting, String variable, Map<String, String> vars, SettingsReport report) {
         TermNode root = byVariable.computeIfAbsent(variable, key -> new TermNode());
         Matcher matcher = NAMED_ENTRY_KEY.matcher(setting.key());
         if (setting.key().equals(PREFIX + "scope_prefix")) {
             // Quote an empty value, because a blank variable is treated as unset.
-            variables.put(variable, setting.value().isEmpty() ? "''" : setting.value());
+            vars.put(variable, setting.value().isEmpty() ? "''" : setting.value());
             return;
         } else if (setting.key().startsWith(SIGNING_KEYS)) {
             root.pairs.add(pair(
@@ -84,7 +83,7 @@ final class OAuthKeys {
         } else {
             report.addError(setting, "expected a name and then a setting, such as " + setting.key() + ".id");
         }
-        variables.put(variable, root.toTerm().source());
+        vars.put(variable, root.toTerm().source());
     }
 
     private static ErlangTerm pair(ErlangTerm key, ErlangTerm value) {

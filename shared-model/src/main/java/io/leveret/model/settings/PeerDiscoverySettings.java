@@ -64,14 +64,14 @@ final class PeerDiscoverySettings {
     /**
      * Returns the cluster members that the settings name explicitly.
      *
-     * @param variables receives the variables that the node uses to discover further members
+     * @param vars receives the variables that the node uses to discover further members
      */
-    List<String> members(String localNode, Map<String, String> variables) {
+    List<String> members(String localNode, Map<String, String> vars) {
         Setting backend = settings.getOrDefault(BACKEND_KEY, new Setting("", BACKEND_KEY, "classic_config"));
         String name = backend.value().replaceFirst("^rabbit_peer_discovery_", "");
         switch (name) {
             case "classic_config" -> {
-                return nodes.isEmpty() || nodes.contains(localNode) ? nodes : joinListed(localNode, variables);
+                return nodes.isEmpty() || nodes.contains(localNode) ? nodes : joinListed(localNode, vars);
             }
             case "dns" -> {
                 if (value(HOSTNAME_KEY).isEmpty() || value(SIZE_KEY).isEmpty()) {
@@ -82,12 +82,12 @@ final class PeerDiscoverySettings {
                                     + " (how many form the cluster). Otherwise nodes that cannot see"
                                     + " each other yet could form separate clusters");
                 }
-                variables.put(DNS_VARIABLE, value(HOSTNAME_KEY));
-                variables.put("LEVERET_EXPECTED_NODES", value(SIZE_KEY));
+                vars.put(DNS_VARIABLE, value(HOSTNAME_KEY));
+                vars.put("LEVERET_EXPECTED_NODES", value(SIZE_KEY));
                 return List.of();
             }
             case "k8s" -> {
-                return podMembers(backend, localNode, variables);
+                return podMembers(backend, localNode, vars);
             }
             default -> {
                 report.addError(
@@ -100,16 +100,16 @@ final class PeerDiscoverySettings {
     }
 
     /** Configures a node that is not in the list to join the listed nodes. */
-    private List<String> joinListed(String localNode, Map<String, String> variables) {
+    private List<String> joinListed(String localNode, Map<String, String> vars) {
         String message = NODES_KEY_PREFIX + "*: this node, " + localNode + ", is not in the list";
-        if (nodes.stream().anyMatch(each -> withoutDomain(each).equals(withoutDomain(localNode)))) {
+        if (nodes.stream().anyMatch(node -> withoutDomain(node).equals(withoutDomain(localNode)))) {
             // The node is evidently meant to be one of the listed nodes, and would wait for itself.
             report.errors()
                     .add(message + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
         } else {
             report.warnings()
                     .add(message + ", so it joins the cluster of " + String.join(" or ", nodes) + ", and forms none");
-            join(nodes, variables);
+            join(nodes, vars);
         }
         return List.of();
     }
@@ -118,10 +118,10 @@ final class PeerDiscoverySettings {
         return node.replaceFirst("(@[^.]*[A-Za-z][^.]*)\\..*", "$1");
     }
 
-    private static void join(List<String> seedNodes, Map<String, String> variables) {
-        variables.put(
+    private static void join(List<String> seeds, Map<String, String> vars) {
+        vars.put(
                 JOIN_VARIABLE,
-                seedNodes.stream().map(PeerDiscoverySettings::host).distinct().collect(Collectors.joining(",")));
+                seeds.stream().map(PeerDiscoverySettings::host).distinct().collect(Collectors.joining(",")));
     }
 
     static String host(String node) {
@@ -132,7 +132,7 @@ final class PeerDiscoverySettings {
      * Derives the members from the pod name. The pods of a StatefulSet differ only in their ordinal, which starts at 0.
      * If the cluster size is unknown, pod 0 forms the cluster and every other pod joins the lower-numbered ones.
      */
-    private List<String> podMembers(Setting backend, String localNode, Map<String, String> variables) {
+    private List<String> podMembers(Setting backend, String localNode, Map<String, String> vars) {
         Matcher pod = POD_NAME.matcher(localNode);
         String size = value(SIZE_KEY);
         if (!pod.matches() || !size.matches("([1-9][0-9]?)?")) {
@@ -151,7 +151,7 @@ final class PeerDiscoverySettings {
             return Stream.concat(pods.stream(), Stream.of(localNode)).distinct().toList();
         }
         if (!pods.isEmpty()) {
-            join(pods, variables);
+            join(pods, vars);
         }
         return List.of();
     }

@@ -40,8 +40,8 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * @param host this machine's host name, with its domain if known
      * @throws InvalidSettingsException listing every setting that is unknown, malformed or unsupported
      */
-    public static RabbitMqSettings read(Map<String, String> environment, String host) {
-        return read(environment, host, variables -> List.of());
+    public static RabbitMqSettings read(Map<String, String> env, String host) {
+        return read(env, host, vars -> List.of());
     }
 
     /**
@@ -51,22 +51,21 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * @param stompValidator returns additional STOMP errors in the variables
      */
     public static RabbitMqSettings read(
-            Map<String, String> environment, String host, Function<Map<String, String>, List<String>> stompValidator) {
+            Map<String, String> env, String host, Function<Map<String, String>, List<String>> stompValidator) {
         SettingsReport report = new SettingsReport();
-        RabbitMqSettings settings = collect(environment, host, report);
+        RabbitMqSettings settings = collect(env, host, report);
         if (Plugins.optionalIn(settings.environment).isEmpty()) {
             return settings.requireNoErrors(report.errors());
         }
         List<String> errors = report.errors().isEmpty() ? stompValidator.apply(settings.environment) : report.errors();
-        return errors.isEmpty() ? settings : withoutStomp(environment, host, errors);
+        return errors.isEmpty() ? settings : withoutStomp(env, host, errors);
     }
 
-    private static RabbitMqSettings withoutStomp(Map<String, String> environment, String host, List<String> errors) {
-        Map<String, String> environmentWithoutStomp = new HashMap<>(environment);
-        Plugins.OPTIONAL.values().forEach(each -> environmentWithoutStomp.put(each, "false"));
+    private static RabbitMqSettings withoutStomp(Map<String, String> env, String host, List<String> errors) {
+        Map<String, String> adjusted = new HashMap<>(env);
+        Plugins.OPTIONAL.values().forEach(each -> adjusted.put(each, "false"));
         SettingsReport report = new SettingsReport();
-        RabbitMqSettings settings =
-                collect(environmentWithoutStomp, host, report).requireNoErrors(report.errors());
+        RabbitMqSettings settings = collect(adjusted, host, report).requireNoErrors(report.errors());
         Stream<String> reasons =
                 errors.stream().map(each -> "STOMP stays off until you correct this and restart the node: " + each);
         return new RabbitMqSettings(
@@ -85,8 +84,8 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
      * Returns the variables, skipping the settings that {@link #read} rejects. Used by the CLI, which must be able to
      * reach a running node while its files are being edited.
      */
-    public static Map<String, String> readUsable(Map<String, String> environment, String host) {
-        return collect(environment, host, new SettingsReport()).environment();
+    public static Map<String, String> readUsable(Map<String, String> env, String host) {
+        return collect(env, host, new SettingsReport()).environment();
     }
 
     /** Returns this machine's host name, used for the node name, or {@code localhost} if it does not resolve. */
@@ -98,110 +97,106 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         }
     }
 
-    private static RabbitMqSettings collect(Map<String, String> environment, String host, SettingsReport report) {
-        boolean hasNoRabbitMqSettings = environment.keySet().stream()
-                .noneMatch(each -> each.startsWith("RABBITMQ_")
+    private static RabbitMqSettings collect(Map<String, String> env, String host, SettingsReport report) {
+        boolean hasNoRabbitMqSettings = env.keySet().stream()
+                .noneMatch(name -> name.startsWith("RABBITMQ_")
                         || Set.of(
-                                        SettingFiles.DIRECTORY_VARIABLE,
+                                        SettingFiles.DIR_VARIABLE,
                                         StateDirectory.VARIABLE,
                                         PeerDiscoverySettings.JOIN_VARIABLE,
                                         PeerDiscoverySettings.DNS_VARIABLE)
-                                .contains(each));
+                                .contains(name));
         if (hasNoRabbitMqSettings) {
-            return new RabbitMqSettings(Map.copyOf(environment), List.of());
+            return new RabbitMqSettings(Map.copyOf(env), List.of());
         }
-        return translate(EnvFile.addTo(environment, host, report), host, report);
+        return translate(EnvFile.addTo(env, host, report), host, report);
     }
 
-    private static RabbitMqSettings translate(Map<String, String> environment, String host, SettingsReport report) {
+    private static RabbitMqSettings translate(Map<String, String> env, String host, SettingsReport report) {
         SettingMap settings = new SettingMap();
-        Map<String, String> variables = new HashMap<>();
-        SettingFiles files = new SettingFiles(environment, settings, report);
+        Map<String, String> vars = new HashMap<>();
+        SettingFiles files = new SettingFiles(env, settings, report);
         files.read();
-        RabbitMqVariableReader variableReader = new RabbitMqVariableReader(environment, settings, variables, report);
-        variableReader.read();
+        RabbitMqVariableReader reader = new RabbitMqVariableReader(env, settings, vars, report);
+        reader.read();
 
-        boolean isLongName = RabbitMqVariableReader.isTruthy(environment.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
+        boolean isLongName = RabbitMqVariableReader.isTruthy(env.getOrDefault("RABBITMQ_USE_LONGNAME", ""));
         PeerDiscoverySettings discovery = new PeerDiscoverySettings(host, isLongName, report);
-        ListenerResolver listeners = new ListenerResolver(environment, settings, variables, report);
+        ListenerResolver listeners = new ListenerResolver(env, settings, vars, report);
         Path file = files.pluginsFile();
-        List<String> plugins = file == null ? List.of() : variableReader.readPlugins(file);
+        List<String> plugins = file == null ? List.of() : reader.readPlugins(file);
         listeners.dropKeysOfDisabledPlugins();
         listeners.preferServedAdminPort();
-        new SettingsTranslator(variables, report, discovery).translate(settings);
+        new SettingsTranslator(vars, report, discovery).translate(settings);
         listeners.resolve();
         if (file != null) {
             listeners.warnIfMetricsPluginMissing(plugins, String.valueOf(file.getFileName()));
         }
-        resolveIdentity(environment, variables, discovery);
-        String cookie =
-                environment.getOrDefault("RABBITMQ_ERLANG_COOKIE", environment.getOrDefault("RABBITMQ_ERL_COOKIE", ""));
+        resolveIdentity(env, vars, discovery);
+        String cookie = env.getOrDefault("RABBITMQ_ERLANG_COOKIE", env.getOrDefault("RABBITMQ_ERL_COOKIE", ""));
         if (!cookie.isBlank() && cookie.strip().length() < RECOMMENDED_SECRET_LENGTH) {
             report.warnings()
                     .add("RABBITMQ_ERLANG_COOKIE: it has fewer than " + RECOMMENDED_SECRET_LENGTH
                             + " characters, and anyone who guesses it controls the cluster");
         }
-        environment.forEach((name, value) -> {
+        env.forEach((name, value) -> {
             if (!value.isBlank()) {
-                variables.put(name, value);
+                vars.put(name, value);
             }
         });
-        report.checkClusterTls(variables);
-        warnAboutUnusedBackends(settings, variables, report);
-        StateDirectory.applyDefaults(variables, report);
-        return new RabbitMqSettings(Map.copyOf(variables), report.lines());
+        report.checkClusterTls(vars);
+        warnUnusedBackends(settings, vars, report);
+        StateDirectory.applyDefaults(vars, report);
+        return new RabbitMqSettings(Map.copyOf(vars), report.lines());
     }
 
     /** Downgrades errors to warnings for backends that are not in the chain, since their keys have no effect. */
-    private static void warnAboutUnusedBackends(
-            SettingMap settings, Map<String, String> variables, SettingsReport report) {
-        String chain = variables
-                .getOrDefault(AuthChain.CHAIN_VARIABLE, "")
-                .replace("cache", "cache " + variables.getOrDefault(AuthChain.CACHED_BACKEND_VARIABLE, ""));
-        for (String each : List.of("cache", "ldap", "http", "oauth2")) {
-            if (settings.hasKeyOrSubkey("auth_" + each) && !chain.contains(each)) {
-                report.ignoreSection("auth_" + each, "no effect, because auth_backends does not name " + each);
+    private static void warnUnusedBackends(SettingMap settings, Map<String, String> vars, SettingsReport report) {
+        String chain = vars.getOrDefault(AuthChain.CHAIN_VARIABLE, "")
+                .replace("cache", "cache " + vars.getOrDefault(AuthChain.CACHED_BACKEND_VARIABLE, ""));
+        for (String backend : List.of("cache", "ldap", "http", "oauth2")) {
+            if (settings.hasKeyOrSubkey("auth_" + backend) && !chain.contains(backend)) {
+                report.ignoreSection("auth_" + backend, "no effect, because auth_backends does not name " + backend);
             }
         }
         // Single sign-on replaces the password form, so without the oauth2 backend nobody could log in.
         if (settings.has("management.oauth_enabled")
                 && !chain.contains("oauth2")
-                && variables.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
+                && vars.remove("LEVERET_ADMIN_OAUTH_ENABLED", "true")) {
             report.warnings().add("management.oauth_enabled: no effect, because auth_backends does not name oauth2");
         }
     }
 
     /** Sets the node name and the cluster members, unless Leveret's own variables already do. */
     private static void resolveIdentity(
-            Map<String, String> environment, Map<String, String> variables, PeerDiscoverySettings discovery) {
-        if (!environment.getOrDefault(MEMBERS_VARIABLE, "").isBlank()) {
+            Map<String, String> env, Map<String, String> vars, PeerDiscoverySettings discovery) {
+        if (!env.getOrDefault(MEMBERS_VARIABLE, "").isBlank()) {
             return;
         }
-        String rabbitMqName = environment.getOrDefault("RABBITMQ_NODENAME", environment.get("RABBITMQ_NODE_NAME"));
-        String leveretName = environment.getOrDefault(NODE_NAME_VARIABLE, "");
+        String rabbitMqName = env.getOrDefault("RABBITMQ_NODENAME", env.get("RABBITMQ_NODE_NAME"));
+        String leveretName = env.getOrDefault(NODE_NAME_VARIABLE, "");
         String localNode = leveretName.isBlank()
                 ? discovery.nodeName(rabbitMqName == null || rabbitMqName.isBlank() ? null : rabbitMqName)
                 : leveretName;
-        List<String> members = discovery.members(localNode, variables);
+        List<String> members = discovery.members(localNode, vars);
         if (leveretName.isBlank()) {
-            variables.put(NODE_NAME_VARIABLE, localNode);
+            vars.put(NODE_NAME_VARIABLE, localNode);
         }
-        String seedNode =
-                environment.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
+        String seedNode = env.getOrDefault("RABBITMQ_CLUSTER_NODE_NAME", "").strip();
         if (!seedNode.isEmpty() && !seedNode.equals(localNode)) {
-            variables.put(PeerDiscoverySettings.JOIN_VARIABLE, PeerDiscoverySettings.host(seedNode));
+            vars.put(PeerDiscoverySettings.JOIN_VARIABLE, PeerDiscoverySettings.host(seedNode));
         }
         boolean usesDiscovery = members.size() > 1
                 || Stream.of(PeerDiscoverySettings.JOIN_VARIABLE, PeerDiscoverySettings.DNS_VARIABLE)
-                        .anyMatch(each -> variables.containsKey(each) || environment.containsKey(each));
+                        .anyMatch(name -> vars.containsKey(name) || env.containsKey(name));
         if (usesDiscovery || leveretName.isBlank()) {
-            variables.put(
+            vars.put(
                     MEMBERS_VARIABLE,
                     (members.isEmpty() ? List.of(localNode) : members)
                             .stream()
-                                    .map(each -> each + "=" + PeerDiscoverySettings.host(each))
+                                    .map(name -> name + "=" + PeerDiscoverySettings.host(name))
                                     .collect(Collectors.joining(",")));
-            variables.putIfAbsent(INTERFACE_VARIABLE, PeerDiscoverySettings.host(localNode));
+            vars.putIfAbsent(INTERFACE_VARIABLE, PeerDiscoverySettings.host(localNode));
         }
     }
 }

@@ -17,21 +17,18 @@ final class RabbitMqVariableReader {
     private static final List<String> DISCOVERY_PLUGINS =
             List.of("rabbitmq_peer_discovery_k8s", "rabbitmq_peer_discovery_common");
 
-    private final Map<String, String> environment;
+    private final Map<String, String> env;
     private final SettingMap settings;
-    private final Map<String, String> variables;
+    private final Map<String, String> vars;
     private final SettingsReport report;
     private final Catalogue catalogue = Catalogue.ofVariables();
 
-    /** @param variables receives the Leveret variables that have no key in {@code rabbitmq.conf} */
+    /** @param vars receives the Leveret variables that have no key in {@code rabbitmq.conf} */
     RabbitMqVariableReader(
-            Map<String, String> environment,
-            SettingMap settings,
-            Map<String, String> variables,
-            SettingsReport report) {
-        this.environment = environment;
+            Map<String, String> env, SettingMap settings, Map<String, String> vars, SettingsReport report) {
+        this.env = env;
         this.settings = settings;
-        this.variables = variables;
+        this.vars = vars;
         this.report = report;
     }
 
@@ -40,15 +37,15 @@ final class RabbitMqVariableReader {
      * their own login.
      */
     void read() {
-        environment.keySet().stream()
+        env.keySet().stream()
                 .sorted(Comparator.comparing((String name) -> name.startsWith(PREFIX + "DEFAULT_"))
                         .thenComparing(Comparator.naturalOrder()))
-                .filter(each -> each.startsWith(PREFIX))
+                .filter(key -> key.startsWith(PREFIX))
                 .forEach(name -> {
                     SettingRule rule = catalogue.all().get(name);
                     String baseName =
                             name.endsWith(FILE_SUFFIX) ? name.substring(0, name.length() - FILE_SUFFIX.length()) : name;
-                    String value = nonBlankValue(name);
+                    String value = nonBlank(name);
                     if (value == null) {
                         return;
                     }
@@ -56,7 +53,7 @@ final class RabbitMqVariableReader {
                         apply(rule, name, value);
                     } else if (!baseName.equals(name)
                             && catalogue.all().containsKey(baseName)
-                            && nonBlankValue(baseName) == null) {
+                            && nonBlank(baseName) == null) {
                         String content = readFile(name, value);
                         if (content != null) {
                             apply(catalogue.all().get(baseName), baseName, content);
@@ -67,7 +64,7 @@ final class RabbitMqVariableReader {
         applyListener();
         applyDefinitions();
         applyTls();
-        applyClientCertificateDefault();
+        applyClientCertDefault();
     }
 
     private @Nullable String readFile(String name, String file) {
@@ -86,10 +83,10 @@ final class RabbitMqVariableReader {
                 // A relative limit also overrides an absolute one in a file.
                 settings.clear(
                         rule.detail().replace(".relative", ".absolute"),
-                        each -> !each.location().startsWith(PREFIX));
+                        other -> !other.location().startsWith(PREFIX));
                 put(name, rule.detail(), value);
             }
-            case SET -> variables.put(rule.detail(), value);
+            case SET -> vars.put(rule.detail(), value);
             case NONE -> report.addIgnored(setting, rule.detail());
             case MISSING -> report.addUnsupported(setting, rule.detail());
             default -> applySpecialCase(name, value);
@@ -102,8 +99,7 @@ final class RabbitMqVariableReader {
 
     private void applySpecialCase(String name, String value) {
         switch (name) {
-            case "RABBITMQ_ERLANG_COOKIE", "RABBITMQ_ERL_COOKIE" ->
-                variables.put("LEVERET_SECRET", Cookie.secret(value));
+            case "RABBITMQ_ERLANG_COOKIE", "RABBITMQ_ERL_COOKIE" -> vars.put("LEVERET_SECRET", Cookie.secret(value));
             case "RABBITMQ_VM_MEMORY_HIGH_WATERMARK" -> {
                 settings.clear("vm_memory_high_watermark");
                 put(name, "vm_memory_high_watermark." + (value.contains(".") ? "relative" : "absolute"), value);
@@ -119,9 +115,9 @@ final class RabbitMqVariableReader {
                 }
             }
             case "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "RABBITMQ_SERVER_START_ARGS" ->
-                ErlangArguments.read(new Setting(name, name, value), settings, variables, report);
+                ErlangArguments.read(new Setting(name, name, value), settings, vars, report);
             case "RABBITMQ_PLUGINS", "RABBITMQ_ENABLED_PLUGINS" ->
-                List.of(value.split("[,;\\s]+")).forEach(each -> enablePlugin(name, each));
+                List.of(value.split("[,;\\s]+")).forEach(plugin -> enablePlugin(name, plugin));
             default -> {
                 // The remaining variables are read where they are used.
             }
@@ -131,12 +127,11 @@ final class RabbitMqVariableReader {
     /** Applies the listener variables. As in RabbitMQ, they take effect only if the files define no listener. */
     private void applyListener() {
         String port = firstNonBlank("RABBITMQ_NODE_PORT", "RABBITMQ_NODE_PORT_NUMBER");
-        String address = nonBlankValue("RABBITMQ_NODE_IP_ADDRESS");
+        String address = nonBlank("RABBITMQ_NODE_IP_ADDRESS");
         if (port == null && address == null) {
             return;
         }
-        String portName =
-                nonBlankValue("RABBITMQ_NODE_PORT") == null ? "RABBITMQ_NODE_PORT_NUMBER" : "RABBITMQ_NODE_PORT";
+        String portName = nonBlank("RABBITMQ_NODE_PORT") == null ? "RABBITMQ_NODE_PORT_NUMBER" : "RABBITMQ_NODE_PORT";
         String prefix = address == null || address.equals("auto") ? "" : address + ":";
         if (!settings.hasKeyOrSubkey("listeners.tcp")) {
             String name = port == null ? "RABBITMQ_NODE_IP_ADDRESS" : portName;
@@ -154,8 +149,8 @@ final class RabbitMqVariableReader {
     }
 
     private void applyDefinitions() {
-        String file = nonBlankValue("RABBITMQ_DEFINITIONS_FILE");
-        if (isTruthy(environment.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
+        String file = nonBlank("RABBITMQ_DEFINITIONS_FILE");
+        if (isTruthy(env.getOrDefault("RABBITMQ_LOAD_DEFINITIONS", ""))) {
             put("RABBITMQ_DEFINITIONS_FILE", "load_definitions", file == null ? "/app/load_definition.json" : file);
         }
     }
@@ -175,7 +170,7 @@ final class RabbitMqVariableReader {
      * Makes client certificates optional for {@code RABBITMQ_SSL_VERIFY}, like Bitnami's image, the only RabbitMQ 3.13
      * image that reads it.
      */
-    private void applyClientCertificateDefault() {
+    private void applyClientCertDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";
         if (firstNonBlank("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {
             put("RABBITMQ_SSL_VERIFY", key, "false");
@@ -185,13 +180,13 @@ final class RabbitMqVariableReader {
     /** Reads the {@code enabled_plugins} file, enables its optional plugins, and returns all names in it. */
     List<String> readPlugins(Path file) {
         List<String> plugins = EnabledPlugins.read(file, report);
-        plugins.forEach(each -> enablePlugin(String.valueOf(file.getFileName()), each));
+        plugins.forEach(plugin -> enablePlugin(String.valueOf(file.getFileName()), plugin));
         return plugins;
     }
 
     private void enablePlugin(String location, String name) {
         if (Plugins.OPTIONAL.containsKey(name)) {
-            Plugins.optionalAmong(List.of(name)).forEach(each -> variables.put(Plugins.OPTIONAL.get(each), "true"));
+            Plugins.optionalAmong(List.of(name)).forEach(plugin -> vars.put(Plugins.OPTIONAL.get(plugin), "true"));
         } else if (!name.isEmpty() && !Plugins.BUILT_IN.contains(name) && !DISCOVERY_PLUGINS.contains(name)) {
             report.addUnsupported(new Setting(location, location, name), "Leveret does not have the plugin " + name);
         }
@@ -202,12 +197,12 @@ final class RabbitMqVariableReader {
     }
 
     private @Nullable String firstNonBlank(String name, String fallbackName) {
-        String value = nonBlankValue(name);
-        return value == null ? nonBlankValue(fallbackName) : value;
+        String value = nonBlank(name);
+        return value == null ? nonBlank(fallbackName) : value;
     }
 
-    private @Nullable String nonBlankValue(String name) {
-        String value = environment.get(name);
+    private @Nullable String nonBlank(String name) {
+        String value = env.get(name);
         return value == null || value.isBlank() ? null : value;
     }
 }

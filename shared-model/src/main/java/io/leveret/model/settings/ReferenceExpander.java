@@ -13,18 +13,17 @@ final class ReferenceExpander {
     private static final int MAX_LENGTH = 65_536;
 
     private final Map<String, String> values;
-    private final Map<String, String> expandedValues = new HashMap<>();
+    private final Map<String, String> expanded = new HashMap<>();
 
-    private ReferenceExpander(Map<String, String> environment) {
-        values = new HashMap<>(environment);
+    private ReferenceExpander(Map<String, String> env) {
+        values = new HashMap<>(env);
     }
 
     /** Expands the settings, and adds those whose references all resolve to {@code target}. */
-    static void apply(
-            List<Setting> rawSettings, Map<String, String> environment, SettingMap target, SettingsReport report) {
-        ReferenceExpander expander = new ReferenceExpander(environment);
-        rawSettings.forEach(setting -> expander.values.put(setting.key(), setting.value()));
-        for (Setting setting : rawSettings) {
+    static void apply(List<Setting> settings, Map<String, String> env, SettingMap target, SettingsReport report) {
+        ReferenceExpander expander = new ReferenceExpander(env);
+        settings.forEach(setting -> expander.values.put(setting.key(), setting.value()));
+        for (Setting setting : settings) {
             try {
                 String value = expander.expand(setting.value(), 0);
                 if (value.isEmpty() && !setting.value().isEmpty()) {
@@ -60,10 +59,10 @@ final class ReferenceExpander {
             throw new IllegalArgumentException(
                     "$(" + name + ") is circular, or nested more than " + MAX_DEPTH + " deep");
         }
-        String value = expandedValues.get(name);
+        String value = expanded.get(name);
         if (value == null) {
             value = expand(rawValue, depth + 1);
-            expandedValues.put(name, value);
+            expanded.put(name, value);
         }
         return value;
     }

@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class SettingFiles {
     /** Variable for the directory that holds the default files. If unset, only explicitly named files are read. */
-    static final String DIRECTORY_VARIABLE = "LEVERET_CONFIG_DIR";
+    static final String DIR_VARIABLE = "LEVERET_CONFIG_DIR";
 
     private static final int MAX_INCLUDE_DEPTH = 8;
 
-    private final Map<String, String> environment;
+    private final Map<String, String> env;
     private final SettingMap settings;
     private final SettingsReport report;
 
     /** Settings in {@code rabbitmq.conf} format that await substitution, since they may refer to later files. */
-    private final List<Setting> pendingSettings = new ArrayList<>();
+    private final List<Setting> pending = new ArrayList<>();
 
     private final Set<Path> activeIncludes = new HashSet<>();
 
-    SettingFiles(Map<String, String> environment, SettingMap settings, SettingsReport report) {
-        this.environment = environment;
+    SettingFiles(Map<String, String> env, SettingMap settings, SettingsReport report) {
+        this.env = env;
         this.settings = settings;
         this.report = report;
     }
@@ -43,11 +43,11 @@ final class SettingFiles {
         if (main != null) {
             readFile(main);
         }
-        String extraFiles = environment.getOrDefault("RABBITMQ_CONFIG_FILES", "");
-        Path directory =
+        String extraFiles = env.getOrDefault("RABBITMQ_CONFIG_FILES", "");
+        Path dir =
                 extraFiles.isBlank() ? defaultPath("conf.d") : Path.of(extraFiles.replaceFirst("/\\*(\\.conf)?$", ""));
-        if (directory != null && Files.isDirectory(directory)) {
-            listFiles(directory, "*.conf").forEach(this::readFile);
+        if (dir != null && Files.isDirectory(dir)) {
+            listFiles(dir, "*.conf").forEach(this::readFile);
         }
         Path advanced = configuredOrDefault("RABBITMQ_ADVANCED_CONFIG_FILE", "advanced.config");
         if (advanced != null && Files.isRegularFile(advanced)) {
@@ -59,13 +59,13 @@ final class SettingFiles {
     /** Returns the {@code enabled_plugins} file, or null if there is none. */
     @Nullable
     Path pluginsFile() {
-        Path file = EnabledPlugins.file(environment);
+        Path file = EnabledPlugins.file(env);
         return file != null && Files.isRegularFile(file) ? file : null;
     }
 
     private @Nullable Path mainFile() {
-        String configuredPath = environment.getOrDefault("RABBITMQ_CONFIG_FILE", "");
-        Path base = configuredPath.isBlank() ? defaultPath("rabbitmq") : Path.of(configuredPath);
+        String path = env.getOrDefault("RABBITMQ_CONFIG_FILE", "");
+        Path base = path.isBlank() ? defaultPath("rabbitmq") : Path.of(path);
         if (base == null) {
             return null;
         }
@@ -75,37 +75,36 @@ final class SettingFiles {
                 return file;
             }
         }
-        if (!configuredPath.isBlank()) {
-            report.warnings()
-                    .add("RABBITMQ_CONFIG_FILE: file " + configuredPath + " not found (also tried .conf and .config)");
+        if (!path.isBlank()) {
+            report.warnings().add("RABBITMQ_CONFIG_FILE: file " + path + " not found (also tried .conf and .config)");
         }
         return null;
     }
 
     private @Nullable Path configuredOrDefault(String variable, String name) {
-        String configuredPath = environment.getOrDefault(variable, "");
-        return configuredPath.isBlank() ? defaultPath(name) : Path.of(configuredPath);
+        String path = env.getOrDefault(variable, "");
+        return path.isBlank() ? defaultPath(name) : Path.of(path);
     }
 
     private @Nullable Path defaultPath(String name) {
-        String directory = environment.getOrDefault(DIRECTORY_VARIABLE, "");
-        return directory.isBlank() ? null : Path.of(directory, name);
+        String dir = env.getOrDefault(DIR_VARIABLE, "");
+        return dir.isBlank() ? null : Path.of(dir, name);
     }
 
-    private List<Path> listFiles(Path directory, String glob) {
+    private List<Path> listFiles(Path dir, String glob) {
         List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir, glob)) {
             entries.forEach(files::add);
         } catch (IOException e) {
-            report.errors().add(Causes.cannotRead(directory, e));
+            report.errors().add(Causes.cannotRead(dir, e));
         }
         Collections.sort(files);
         return files;
     }
 
     private void expandReferences() {
-        ReferenceExpander.apply(pendingSettings, environment, settings, report);
-        pendingSettings.clear();
+        ReferenceExpander.apply(pending, env, settings, report);
+        pending.clear();
     }
 
     /** Reads included files. The path is relative to the including file, and its last segment may have wildcards. */
@@ -113,9 +112,9 @@ final class SettingFiles {
         List<Path> files;
         try {
             Path includePath = includingFile.toAbsolutePath().resolveSibling(line.value());
-            Path directory = includePath.getParent();
-            files = directory != null && Files.isDirectory(directory)
-                    ? listFiles(directory, String.valueOf(includePath.getFileName()))
+            Path dir = includePath.getParent();
+            files = dir != null && Files.isDirectory(dir)
+                    ? listFiles(dir, String.valueOf(includePath.getFileName()))
                     : List.of();
         } catch (IllegalArgumentException e) {
             report.addError(line, line.value() + " is neither a file name nor a pattern");
@@ -141,8 +140,7 @@ final class SettingFiles {
         boolean isClassic = text.replaceAll("(?m)^\\s*%.*$", "").stripLeading().startsWith("[");
 
         if (!isClassic) {
-            ConfFormat.read(
-                    name, text, pendingSettings, line -> include(file, line), report.errors(), report.warnings());
+            ConfFormat.read(name, text, pending, line -> include(file, line), report.errors(), report.warnings());
             return;
         }
         expandReferences();

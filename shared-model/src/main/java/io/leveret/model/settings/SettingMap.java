@@ -31,7 +31,7 @@ final class SettingMap {
 
     /** Removes a key and all its subkeys, because a list replaces an earlier list entirely. */
     void clear(String key) {
-        byKey.keySet().removeIf(each -> each.equals(key) || each.startsWith(key + "."));
+        byKey.keySet().removeIf(name -> name.equals(key) || name.startsWith(key + "."));
     }
 
     void clear(String key, Predicate<Setting> filter) {
@@ -44,7 +44,7 @@ final class SettingMap {
 
     /** Returns whether the key or any of its subkeys is present. */
     boolean hasKeyOrSubkey(String key) {
-        return byKey.keySet().stream().anyMatch(each -> each.equals(key) || each.startsWith(key + "."));
+        return byKey.keySet().stream().anyMatch(name -> name.equals(key) || name.startsWith(key + "."));
     }
 
     @Nullable

@@ -35,7 +35,7 @@ final class SettingsReport {
     void ignoreSection(String section, String reason) {
         warnings.add(section + ".*: " + reason);
         List<String> downgraded = errors.stream()
-                .filter(each -> keyByError.getOrDefault(each, "").startsWith(section + "."))
+                .filter(error -> keyByError.getOrDefault(error, "").startsWith(section + "."))
                 .toList();
         errors.removeAll(downgraded);
         warnings.addAll(downgraded);
@@ -51,8 +51,8 @@ final class SettingsReport {
     }
 
     /** Reports an error if inter-node traffic that RabbitMQ encrypted would silently become plain text. */
-    void checkClusterTls(Map<String, String> variables) {
-        if (clusterTlsSetting != null && !variables.containsKey("LEVERET_TLS_CLUSTER")) {
+    void checkClusterTls(Map<String, String> vars) {
+        if (clusterTlsSetting != null && !vars.containsKey("LEVERET_TLS_CLUSTER")) {
             addError(
                     clusterTlsSetting,
                     "the nodes would talk without TLS. Set LEVERET_TLS_CLUSTER=true with LEVERET_TLS_CA, or remove this argument");

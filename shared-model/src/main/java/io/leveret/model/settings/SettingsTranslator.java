@@ -19,9 +19,9 @@ final class SettingsTranslator {
     private static final int MAX_MESSAGE_BYTES = 128 << 20;
 
     private final Catalogue catalogue = Catalogue.ofKeys();
-    private final Map<String, String> variables;
+    private final Map<String, String> vars;
     private final SettingsReport report;
-    private final Map<String, List<String>> listVariables = new LinkedHashMap<>();
+    private final Map<String, List<String>> listVars = new LinkedHashMap<>();
     private final Set<String> loopbackUsers = new TreeSet<>(Set.of("guest"));
     private final Set<String> tags = new TreeSet<>();
 
@@ -33,8 +33,8 @@ final class SettingsTranslator {
     private boolean hasLoopbackUsers;
     private boolean hasTags;
 
-    SettingsTranslator(Map<String, String> variables, SettingsReport report, PeerDiscoverySettings discovery) {
-        this.variables = variables;
+    SettingsTranslator(Map<String, String> vars, SettingsReport report, PeerDiscoverySettings discovery) {
+        this.vars = vars;
         this.report = report;
         this.discovery = discovery;
     }
@@ -52,14 +52,14 @@ final class SettingsTranslator {
                 translate(setting);
             }
         }
-        listVariables.forEach((variable, values) -> variables.put(variable, String.join(",", values)));
+        listVars.forEach((variable, values) -> vars.put(variable, String.join(",", values)));
         applyVhostDefaults();
 
         if (hasLoopbackUsers) {
-            variables.put("LEVERET_LOOPBACK_USERS", loopbackUsers.isEmpty() ? NONE : String.join(",", loopbackUsers));
+            vars.put("LEVERET_LOOPBACK_USERS", loopbackUsers.isEmpty() ? NONE : String.join(",", loopbackUsers));
         }
         if (hasTags) {
-            variables.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
+            vars.put("LEVERET_DEFAULT_USER_TAGS", tags.isEmpty() ? NONE : String.join(",", tags));
         }
     }
 
@@ -95,10 +95,9 @@ final class SettingsTranslator {
             return;
         }
         switch (rule.effect()) {
-            case SET -> variables.put(rule.detail(), value);
+            case SET -> vars.put(rule.detail(), value);
             case ADD ->
-                listVariables
-                        .computeIfAbsent(rule.detail(), key -> new ArrayList<>())
+                listVars.computeIfAbsent(rule.detail(), key -> new ArrayList<>())
                         .add(value);
             case CHANGED -> report.warn(setting, rule.detail());
             case NONE -> report.addIgnored(setting, rule.detail());
@@ -115,7 +114,7 @@ final class SettingsTranslator {
         } else if (key.startsWith("loopback_users")) {
             updateLoopbackUsers(key, value);
         } else if (key.startsWith(OAuthKeys.PREFIX)) {
-            oauth.add(setting, variable, variables, report);
+            oauth.add(setting, variable, vars, report);
         } else if (key.contains(".versions.")) {
             addTlsVersion(setting, variable);
         } else if (variable.equals(AuthChain.CHAIN_VARIABLE) || variable.equals(AuthChain.CACHED_BACKEND_VARIABLE)) {
@@ -129,22 +128,22 @@ final class SettingsTranslator {
             switch (key) {
                 case "distribution.listener.interface" -> setClusterInterface(setting, variable);
                 case "queue_leader_locator" ->
-                    variables.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
+                    vars.put("LEVERET_QUEUE_MASTER_LOCATOR", value.equals("balanced") ? "min-masters" : value);
                 case "ssl_options.verify",
                         "web_stomp.ssl.verify",
                         "management.ssl.verify",
                         "management.listener.ssl_opts.verify" ->
-                    variables.put(variable, String.valueOf(value.equals("verify_peer")));
+                    vars.put(variable, String.valueOf(value.equals("verify_peer")));
 
                 case "max_message_size" -> setMessageSize(setting, value, variable);
                 case "connection_max", "ranch_connection_max" ->
-                    variables.merge(variable, value, SettingsTranslator::lowerLimit);
+                    vars.merge(variable, value, SettingsTranslator::lowerLimit);
                 case "default_queue_type" ->
-                    variables.put(
+                    vars.put(
                             variable,
                             (value.contains(QueueType.QUORUM.keyword()) ? QueueType.QUORUM : QueueType.CLASSIC)
                                     .keyword());
-                case "log.file.level" -> variables.putIfAbsent("LEVERET_LOG_LEVEL", value);
+                case "log.file.level" -> vars.putIfAbsent("LEVERET_LOG_LEVEL", value);
                 default -> {
                     // The remaining keys are handled by ListenerResolver, or request behaviour that is always on.
                 }
@@ -154,7 +153,7 @@ final class SettingsTranslator {
 
     private void addAuthBackend(Setting setting, String variable) {
         try {
-            authChain.put(setting, variable, variables);
+            authChain.put(setting, variable, vars);
         } catch (IllegalArgumentException e) {
             report.addError(setting, String.valueOf(e.getMessage()));
         }
@@ -172,7 +171,7 @@ final class SettingsTranslator {
             report.warn(
                     setting, "messages may have " + MAX_MESSAGE_BYTES + " bytes at most, and larger ones are refused");
         }
-        variables.put(variable, isTooLarge ? String.valueOf(MAX_MESSAGE_BYTES) : size);
+        vars.put(variable, isTooLarge ? String.valueOf(MAX_MESSAGE_BYTES) : size);
     }
 
     private void addVhostDefault(Setting setting) {
@@ -194,7 +193,7 @@ final class SettingsTranslator {
                         .filter(setting -> setting.key().startsWith(keyPrefix + "."))
                         .findFirst()
                         .ifPresent(first -> report.addError(new Setting(first.location(), keyPrefix, ""), error)));
-        vhostDefaultSettings.forEach(setting -> variables.merge(
+        vhostDefaultSettings.forEach(setting -> vars.merge(
                 VhostDefaults.VARIABLE, setting.key() + "=" + setting.value(), (joined, line) -> joined + "\n" + line));
     }
 
@@ -225,7 +224,7 @@ final class SettingsTranslator {
                 .isPresent()) {
             report.addIgnored(setting, "the inter-node ports listen on one address, that of the host in the node name");
         } else {
-            variables.put(variable, setting.value());
+            vars.put(variable, setting.value());
         }
     }
 
@@ -233,7 +232,7 @@ final class SettingsTranslator {
         if (List.of("sslv3", "tlsv1", "tlsv1.1").contains(setting.value())) {
             report.addUnsupported(setting, "versions before TLS 1.2 are not offered");
         } else {
-            listVariables.computeIfAbsent(variable, key -> new ArrayList<>()).add(setting.value());
+            listVars.computeIfAbsent(variable, key -> new ArrayList<>()).add(setting.value());
         }
     }
 }

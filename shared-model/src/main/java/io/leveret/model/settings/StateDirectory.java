@@ -23,18 +23,18 @@ final class StateDirectory {
     private StateDirectory() {}
 
     /** Adds defaults for the variables that no other setting has defined. */
-    static void applyDefaults(Map<String, String> variables, SettingsReport report) {
-        String directory = variables.get(VARIABLE);
-        if (directory == null) {
+    static void applyDefaults(Map<String, String> vars, SettingsReport report) {
+        String dir = vars.get(VARIABLE);
+        if (dir == null) {
             return;
         }
-        if (!variables.containsKey(DATA_VARIABLE)) {
-            resolveDataDirectory(directory, variables, report);
+        if (!vars.containsKey(DATA_VARIABLE)) {
+            resolveDataDir(dir, vars, report);
         }
-        variables.putIfAbsent("LEVERET_PID_FILE", nodePath(directory, variables) + ".pid");
+        vars.putIfAbsent("LEVERET_PID_FILE", nodePath(dir, vars) + ".pid");
 
-        Path cookie = Path.of(directory, ".erlang.cookie");
-        boolean hasSecret = variables.containsKey("LEVERET_SECRET") || variables.containsKey("LEVERET_SECRET_FILE");
+        Path cookie = Path.of(dir, ".erlang.cookie");
+        boolean hasSecret = vars.containsKey("LEVERET_SECRET") || vars.containsKey("LEVERET_SECRET_FILE");
         if (hasSecret || !Files.exists(cookie)) {
             return;
         }
@@ -43,47 +43,47 @@ final class StateDirectory {
             if (text.isBlank()) {
                 report.errors().add(cookie + ": the file is empty. Write the cookie of the cluster into it");
             } else {
-                variables.put("LEVERET_SECRET", Cookie.secret(text));
+                vars.put("LEVERET_SECRET", Cookie.secret(text));
             }
         } catch (IOException e) {
             report.errors().add(Causes.cannotRead(cookie, e) + ". Make it readable for the user that runs the node");
         }
     }
 
-    private static String nodePath(String directory, Map<String, String> variables) {
-        return Path.of(directory, "mnesia", variables.getOrDefault(NODE_NAME_VARIABLE, "rabbit"))
+    private static String nodePath(String dir, Map<String, String> vars) {
+        return Path.of(dir, "mnesia", vars.getOrDefault(NODE_NAME_VARIABLE, "rabbit"))
                 .toString();
     }
 
     /** Selects the data directory. A release 0.1.0 volume is itself the data directory, and its node keeps its name. */
-    private static void resolveDataDirectory(String directory, Map<String, String> variables, SettingsReport report) {
+    private static void resolveDataDir(String dir, Map<String, String> vars, SettingsReport report) {
         // Add a suffix, because RabbitMQ may have left its own data under the plain name.
-        String defaultDirectory = nodePath(directory, variables) + "-leveret";
-        variables.put(DATA_VARIABLE, defaultDirectory);
-        if (!hasData(directory)) {
+        String defaultDir = nodePath(dir, vars) + "-leveret";
+        vars.put(DATA_VARIABLE, defaultDir);
+        if (!hasData(dir)) {
             return;
         }
-        if (hasData(defaultDirectory)) {
+        if (hasData(defaultDir)) {
             report.warnings()
-                    .add(directory + " has the data of release 0.1.0, which is not used, because " + defaultDirectory
+                    .add(dir + " has the data of release 0.1.0, which is not used, because " + defaultDir
                             + " has later data. Move that directory away on all nodes to open the earlier data");
             return;
         }
-        variables.put(DATA_VARIABLE, directory);
-        String configuredName = variables.getOrDefault(NODE_NAME_VARIABLE, "");
-        for (String each : List.of(NODE_NAME_VARIABLE, "LEVERET_INITIAL_MEMBERS")) {
-            variables.computeIfPresent(
-                    each, (key, value) -> COMPOSE_NODE.matcher(value).replaceAll("rabbit$1@node$1"));
+        vars.put(DATA_VARIABLE, dir);
+        String configuredName = vars.getOrDefault(NODE_NAME_VARIABLE, "");
+        for (String name : List.of(NODE_NAME_VARIABLE, "LEVERET_INITIAL_MEMBERS")) {
+            vars.computeIfPresent(
+                    name, (key, value) -> COMPOSE_NODE.matcher(value).replaceAll("rabbit$1@node$1"));
         }
         if (COMPOSE_NODE.matcher(configuredName).matches()) {
             report.warnings()
-                    .add(NODE_NAME_VARIABLE + ": " + directory
+                    .add(NODE_NAME_VARIABLE + ": " + dir
                             + " is a volume of release 0.1.0, so this node keeps its name "
-                            + variables.get(NODE_NAME_VARIABLE) + " in place of " + configuredName);
+                            + vars.get(NODE_NAME_VARIABLE) + " in place of " + configuredName);
         }
     }
 
-    private static boolean hasData(String directory) {
-        return Files.exists(Path.of(directory, "identity"));
+    private static boolean hasData(String dir) {
+        return Files.exists(Path.of(dir, "identity"));
     }
 }

@@ -94,9 +94,9 @@ final class ValueType {
         return port > 0 && port <= Values.PORT_MAX;
     }
 
-    private static String check(boolean isValid, String value, String errorMessage, String converted) {
+    private static String check(boolean isValid, String value, String error, String converted) {
         if (!isValid) {
-            throw new IllegalArgumentException("'" + value + "' " + errorMessage);
+            throw new IllegalArgumentException("'" + value + "' " + error);
         }
         return converted;
     }

@@ -96,14 +96,14 @@ public final class VhostDefaults {
     /** @throws IllegalArgumentException if the setting is invalid; the message is meant to follow the key */
     void put(String key, String value) {
         String kind = ATTRIBUTES_BY_KIND.keySet().stream()
-                .filter(each -> key.startsWith(each + "."))
+                .filter(prefix -> key.startsWith(prefix + "."))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("unknown"));
-        String attributes = Objects.requireNonNull(ATTRIBUTES_BY_KIND.get(kind));
-        Matcher matcher = Pattern.compile("(.+?)\\.(" + attributes + ")").matcher(key.substring(kind.length() + 1));
+        String attrs = Objects.requireNonNull(ATTRIBUTES_BY_KIND.get(kind));
+        Matcher matcher = Pattern.compile("(.+?)\\.(" + attrs + ")").matcher(key.substring(kind.length() + 1));
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "unknown key. Write " + kind + ".NAME. and one of " + attributes.replace("|", ", "));
+                    "unknown key. Write " + kind + ".NAME. and one of " + attrs.replace("|", ", "));
         }
         String attribute = matcher.group(2).replace("classic_queues.", "").replaceFirst("^pattern", VHOST_PATTERN);
         entriesOfKind(kind)
@@ -137,7 +137,7 @@ public final class VhostDefaults {
     private static List<String> splitList(String list) {
         return Stream.of(list.split(","))
                 .map(String::strip)
-                .filter(each -> !each.isEmpty())
+                .filter(item -> !item.isEmpty())
                 .toList();
     }
 
@@ -156,15 +156,14 @@ public final class VhostDefaults {
     /** Validates the complete policies and users, and returns the errors by key prefix. */
     Map<String, String> validate() {
         Map<String, String> errors = new TreeMap<>();
-        VhostName placeholderVhost = new VhostName("/");
+        VhostName anyVhost = new VhostName("/");
         entriesOfKind(POLICIES)
-                .forEach((name, attributes) -> PolicyValidation.checkOperator(
-                                policy(placeholderVhost, name, attributes))
+                .forEach((name, attrs) -> PolicyValidation.checkOperator(policy(anyVhost, name, attrs))
                         .ifPresent(error ->
                                 errors.put(POLICIES + "." + name, error.strip().replaceAll("\\s+", " "))));
-        entriesOfKind(USERS).forEach((name, attributes) -> {
+        entriesOfKind(USERS).forEach((name, attrs) -> {
             try {
-                user(placeholderVhost, name, attributes);
+                user(anyVhost, name, attrs);
             } catch (IllegalArgumentException e) {
                 errors.put(USERS + "." + name, String.valueOf(e.getMessage()));
             }
@@ -174,7 +173,7 @@ public final class VhostDefaults {
 
     public List<PolicyDefinition> operatorPolicies(VhostName vhost) {
         List<PolicyDefinition> policies = new ArrayList<>();
-        matchingEntries(POLICIES, vhost).forEach((name, attributes) -> policies.add(policy(vhost, name, attributes)));
+        matchingEntries(POLICIES, vhost).forEach((name, attrs) -> policies.add(policy(vhost, name, attrs)));
         return policies;
     }
 
@@ -187,7 +186,7 @@ public final class VhostDefaults {
 
     public List<User> users(VhostName vhost) {
         List<User> users = new ArrayList<>();
-        matchingEntries(USERS, vhost).forEach((name, attributes) -> users.add(user(vhost, name, attributes)));
+        matchingEntries(USERS, vhost).forEach((name, attrs) -> users.add(user(vhost, name, attrs)));
         return users;
     }
 
@@ -198,18 +197,18 @@ public final class VhostDefaults {
     private Map<String, Map<String, Object>> matchingEntries(String kind, VhostName vhost) {
         Map<String, Map<String, Object>> matches = new TreeMap<>(entriesOfKind(kind));
         matches.values()
-                .removeIf(attributes -> !BoundedPattern.compile(pattern(attributes, VHOST_PATTERN))
-                        .isIn(vhost.value()));
+                .removeIf(attrs ->
+                        !BoundedPattern.compile(pattern(attrs, VHOST_PATTERN)).isIn(vhost.value()));
         return matches;
     }
 
-    private static String pattern(Map<String, Object> attributes, String attribute) {
-        return attributes.getOrDefault(attribute, MATCH_ALL).toString();
+    private static String pattern(Map<String, Object> attrs, String attribute) {
+        return attrs.getOrDefault(attribute, MATCH_ALL).toString();
     }
 
-    private static Map<String, Object> definition(Map<String, Object> attributes) {
+    private static Map<String, Object> definition(Map<String, Object> attrs) {
         Map<String, Object> definition = new TreeMap<>();
-        attributes.forEach((attribute, value) -> {
+        attrs.forEach((attribute, value) -> {
             if (!attribute.equals(VHOST_PATTERN) && !attribute.equals(QUEUE_PATTERN)) {
                 definition.put(attribute.replace('_', '-'), value);
             }
@@ -217,20 +216,19 @@ public final class VhostDefaults {
         return definition;
     }
 
-    private static PolicyDefinition policy(VhostName vhost, String name, Map<String, Object> attributes) {
-        return new PolicyDefinition(
-                vhost, name, pattern(attributes, QUEUE_PATTERN), ApplyTo.ALL, 0, definition(attributes));
+    private static PolicyDefinition policy(VhostName vhost, String name, Map<String, Object> attrs) {
+        return new PolicyDefinition(vhost, name, pattern(attrs, QUEUE_PATTERN), ApplyTo.ALL, 0, definition(attrs));
     }
 
-    private static User user(VhostName vhost, String name, Map<String, Object> attributes) {
+    private static User user(VhostName vhost, String name, Map<String, Object> attrs) {
         return new User(
-                (String) attributes.get("password"),
-                splitList(attributes.getOrDefault("tags", "").toString()),
+                (String) attrs.get("password"),
+                splitList(attrs.getOrDefault("tags", "").toString()),
                 new PermissionDefinition(
                         new UserName(name),
                         vhost,
-                        pattern(attributes, "configure"),
-                        pattern(attributes, "write"),
-                        pattern(attributes, "read")));
+                        pattern(attrs, "configure"),
+                        pattern(attrs, "write"),
+                        pattern(attrs, "read")));
     }
 }

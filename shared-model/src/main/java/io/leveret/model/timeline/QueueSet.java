@@ -45,8 +45,8 @@ public record QueueSet(String effect, String vhost, int count, List<String> name
     /** Returns a phrase such as "3 queues promoted". */
     public static String text(String effect, int count) {
         String phrase = Stream.of(Effect.values())
-                .filter(each -> each.word().equals(effect))
-                .map(each -> each.phrase)
+                .filter(known -> known.word().equals(effect))
+                .map(known -> known.phrase)
                 .findAny()
                 .orElse(effect);
         return String.format(Locale.ROOT, "%,d %s %s", count, count == 1 ? "queue" : "queues", phrase);

@@ -44,9 +44,9 @@ public record TimelineEntry(
 
     /** Returns a copy that contains only the queues of the given vhosts. */
     public TimelineEntry within(Predicate<String> vhostFilter) {
-        List<QueueSet> visibleQueues =
+        List<QueueSet> visible =
                 queues.stream().filter(set -> vhostFilter.test(set.vhost())).toList();
-        return new TimelineEntry(id, order, time, topic, author, action, result, visibleQueues);
+        return new TimelineEntry(id, order, time, topic, author, action, result, visible);
     }
 
     /**

@@ -19,7 +19,7 @@ public final class TimelineText {
         Map<String, Integer> counts = new LinkedHashMap<>();
         entry.queues().forEach(set -> counts.merge(set.effect(), set.count(), Integer::sum));
         String effects = counts.entrySet().stream()
-                .map(each -> QueueSet.text(each.getKey(), each.getValue()))
+                .map(count -> QueueSet.text(count.getKey(), count.getValue()))
                 .collect(Collectors.joining(", "));
         return ClusterEvent.format(action.verb(), action.name()) + (effects.isEmpty() ? "" : ": " + effects);
     }

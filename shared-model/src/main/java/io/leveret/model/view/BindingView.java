@@ -47,9 +47,9 @@ public record BindingView(
         if (segment.equals(propertiesKey) || (arguments.isEmpty() && segment.equals(routingKey))) {
             return true;
         }
-        int separatorIndex = segment.lastIndexOf(HASH_SEPARATOR);
-        String key = separatorIndex < 0 ? segment : segment.substring(0, separatorIndex);
-        String hash = separatorIndex < 0 ? "" : segment.substring(separatorIndex + 1);
+        int index = segment.lastIndexOf(HASH_SEPARATOR);
+        String key = index < 0 ? segment : segment.substring(0, index);
+        String hash = index < 0 ? "" : segment.substring(index + 1);
         boolean isHashEqual = hash.equals(arguments.isEmpty() ? "" : hash(arguments));
         return isHashEqual && (key.equals(routingKey) || decode(key).equals(routingKey));
     }

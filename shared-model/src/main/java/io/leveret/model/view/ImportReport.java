@@ -25,8 +25,8 @@ public record ImportReport(
     private static final int MAX_LISTED = 1_000;
 
     /** Builds the report from the results of all objects in a file. */
-    public static ImportReport of(boolean isImported, List<ImportedObject> allObjects) {
-        List<ImportedObject> sorted = allObjects.stream()
+    public static ImportReport of(boolean isImported, List<ImportedObject> all) {
+        List<ImportedObject> sorted = all.stream()
                 .sorted(Comparator.comparing(ImportedObject::result).reversed())
                 .toList();
         Map<String, Integer> counts = new LinkedHashMap<>();
@@ -36,11 +36,11 @@ public record ImportReport(
                 .distinct()
                 .flatMap(result -> sorted.stream()
                         .filter(object -> object.result() == result)
-                        .filter(object -> allObjects.size() <= MAX_LISTED
-                                || !object.notes().isEmpty())
+                        .filter(object ->
+                                all.size() <= MAX_LISTED || !object.notes().isEmpty())
                         .limit(MAX_LISTED))
                 .toList();
-        return new ImportReport(isImported, counts, listed, allObjects.size() - listed.size());
+        return new ImportReport(isImported, counts, listed, all.size() - listed.size());
     }
 
     /** Returns the counts as readable text, such as "1 skipped, 12 created". */

@@ -27,9 +27,8 @@ public record MemberView(
         @JsonProperty("set_aside") @Nullable SetAsideSummary setAside) {
 
     /** Returns a copy with the state that the node itself reported. */
-    public MemberView found(String reportedState, @Nullable String reportedVersion, List<String> reportedWaits) {
-        return new MemberView(
-                name, control, role, raft, reportedVersion, boot, reportedState, isDrained, reportedWaits, setAside);
+    public MemberView found(String newState, @Nullable String newVersion, List<String> newWaits) {
+        return new MemberView(name, control, role, raft, newVersion, boot, newState, isDrained, newWaits, setAside);
     }
 
     /** Returns a copy with the given summary of set-aside messages. */

@@ -7,7 +7,7 @@ import java.util.Map;
 /** The categories of a node's memory breakdown that monitoring tools expect. */
 public final class MemoryParts {
     /** Categories that are not measured, because they share the Java heap or do not exist in Leveret. */
-    private static final List<String> UNMEASURED_CATEGORIES = List.of(
+    private static final List<String> UNMEASURED = List.of(
             "connection_readers",
             "connection_writers",
             "connection_channels",
@@ -35,25 +35,22 @@ public final class MemoryParts {
     /** Returns the measured categories plus 0 for all others, so that the sum is unchanged. */
     public static Map<String, Object> completed(Map<String, Object> measured) {
         Map<String, Object> breakdown = new LinkedHashMap<>(measured);
-        UNMEASURED_CATEGORIES.forEach(category -> breakdown.putIfAbsent(category, 0));
+        UNMEASURED.forEach(category -> breakdown.putIfAbsent(category, 0));
         return breakdown;
     }
 
     /** Returns each category as a percentage of the total, rounded up. */
     public static Map<String, Object> percentages(Map<String, Object> measured) {
-        Map<String, Double> bytesByCategory = new LinkedHashMap<>();
+        Map<String, Double> sizes = new LinkedHashMap<>();
         completed(measured).forEach((category, value) -> {
             if (value instanceof Number bytes) {
-                bytesByCategory.put(category, bytes.doubleValue());
+                sizes.put(category, bytes.doubleValue());
             }
         });
         double sum = Math.max(
-                1,
-                bytesByCategory.values().stream()
-                        .mapToDouble(Double::doubleValue)
-                        .sum());
+                1, sizes.values().stream().mapToDouble(Double::doubleValue).sum());
         Map<String, Object> percentages = new LinkedHashMap<>(Map.of("total", 100));
-        bytesByCategory.forEach((category, bytes) -> percentages.put(category, (int) Math.ceil(100 * bytes / sum)));
+        sizes.forEach((category, bytes) -> percentages.put(category, (int) Math.ceil(100 * bytes / sum)));
         return percentages;
     }
 }

@@ -34,11 +34,11 @@ public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
      */
     public MetricHistoryView with(MetricHistoryView other, Kind kind) {
         Map<String, List<@Nullable Double>> merged = new LinkedHashMap<>(figures);
-        other.figures.forEach((name, values) -> merged.merge(name, values, (a, b) -> mergeSeries(a, b, kind)));
+        other.figures.forEach((name, values) -> merged.merge(name, values, (a, b) -> merge(a, b, kind)));
         return new MetricHistoryView(merged);
     }
 
-    private static List<@Nullable Double> mergeSeries(
+    private static List<@Nullable Double> merge(
             List<@Nullable Double> first, List<@Nullable Double> second, Kind kind) {
         List<@Nullable Double> values = new ArrayList<>();
         for (int i = 0; i < first.size(); i++) {

@@ -22,23 +22,23 @@ public record SafetyView(
         @JsonProperty("needs_sync") boolean needsSync) {
 
     public static SafetyView of(SafetyReason reason, Map<String, Effect> ifLost, boolean needsSync) {
-        Map<String, String> effectNames = new TreeMap<>();
-        ifLost.forEach((node, effect) -> effectNames.put(node, effect.word()));
-        return new SafetyView(reason.verdict().word(), reason.word(), effectNames, needsSync);
+        Map<String, String> effects = new TreeMap<>();
+        ifLost.forEach((node, effect) -> effects.put(node, effect.word()));
+        return new SafetyView(reason.verdict().word(), reason.word(), effects, needsSync);
     }
 
     public SafetyReason knownReason() {
         return Arrays.stream(SafetyReason.values())
-                .filter(each -> each.name().equalsIgnoreCase(reason))
+                .filter(known -> known.name().equalsIgnoreCase(reason))
                 .findFirst()
                 .orElse(SafetyReason.NOT_REPORTED);
     }
 
     /** Returns the effect of losing a node. An unknown effect from a later release is treated as harmful. */
     public Effect effectOfLosing(String node) {
-        String effectName = ifLost.getOrDefault(node, Effect.NONE.word());
+        String name = ifLost.getOrDefault(node, Effect.NONE.word());
         return Arrays.stream(Effect.values())
-                .filter(effect -> effect.name().equalsIgnoreCase(effectName))
+                .filter(effect -> effect.name().equalsIgnoreCase(name))
                 .findFirst()
                 .orElse(Effect.STOPS);
     }

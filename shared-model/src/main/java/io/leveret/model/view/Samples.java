@@ -47,8 +47,8 @@ public record Samples(long newestMillis, long everyMillis, List<Long> values) {
     static Samples fromJson(List<?> json) {
         List<Long> values = new ArrayList<>();
         List<Long> times = new ArrayList<>();
-        for (Object each : json) {
-            if (each instanceof Map<?, ?> sample
+        for (Object item : json) {
+            if (item instanceof Map<?, ?> sample
                     && sample.get("sample") instanceof Number value
                     && sample.get("timestamp") instanceof Number time) {
                 values.add(value.longValue());

@@ -95,8 +95,8 @@ public record StandbyView(
         return new StandbyView(vhost, role, source, link, null, followers, warning, setAside, promoted);
     }
 
-    public StandbyView with(List<Follower> newFollowers, @Nullable String bothActiveWarning) {
-        return new StandbyView(vhost, role, source, link, queues, newFollowers, bothActiveWarning, setAside, promoted);
+    public StandbyView with(List<Follower> newFollowers, @Nullable String newWarning) {
+        return new StandbyView(vhost, role, source, link, queues, newFollowers, newWarning, setAside, promoted);
     }
 
     /** Returns a copy with the set-aside count, which also becomes the link's reason unless it has one. */
@@ -109,7 +109,7 @@ public record StandbyView(
 
     /** Returns a copy with the notice as the link's reason, unless the link already has one. */
     public StandbyView withNotice(String notice) {
-        Link updatedLink = link == null || link.reason != null
+        Link newLink = link == null || link.reason != null
                 ? link
                 : new Link(
                         link.node,
@@ -120,6 +120,6 @@ public record StandbyView(
                         notice,
                         link.switchover,
                         link.switchoverError);
-        return new StandbyView(vhost, role, source, updatedLink, queues, followers, warning, setAside, promoted);
+        return new StandbyView(vhost, role, source, newLink, queues, followers, warning, setAside, promoted);
     }
 }

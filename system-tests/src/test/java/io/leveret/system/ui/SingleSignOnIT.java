@@ -49,7 +49,7 @@ class SingleSignOnIT {
     private static String root;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
+    static void start(@TempDir Path tempDirectory) throws Exception {
         Requirement.needs("haproxy", Balancer.PROGRAM, "-v");
         provider = started(OidcProvider.start());
         provider.account("ann", "rabbitmq.tag:management", "rabbitmq.configure:%2F/ann.*", "rabbitmq.read:%2F/*");
@@ -69,7 +69,8 @@ class SingleSignOnIT {
         cluster = started(Cluster.start("single-sign-on", 1, settings));
         int other = FreePorts.choose(1).get(0);
         cluster.startOtherAdmin(other, 1);
-        Balancer proxy = started(Balancer.beforeAdmin(cluster, ProxyIT.certificate(folder), """
+        Balancer proxy =
+                started(Balancer.beforeAdmin(cluster, ProxyIT.certificate(tempDirectory), """
                     server other 127.0.0.1:%d
                     use-server admin if { path_end /login/sso }
                     use-server other if { path_end /login-callback.html }

@@ -54,13 +54,13 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
             return true;
         }
         CrossSiteGuard.rejectCrossSiteChange(request);
-        String authorization = request.getHeader(HttpHeaders.AUTHORIZATION);
-        if (authorization == null) {
+        String header = request.getHeader(HttpHeaders.AUTHORIZATION);
+        if (header == null) {
             response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
             response.setHeader(HttpHeaders.WWW_AUTHENTICATE, defaultScheme() + REALM);
             return false;
         }
-        SignedInUser user = authenticate(authorization, request.getRemoteAddr());
+        SignedInUser user = authenticate(header, request.getRemoteAddr());
         SecurityContextHolder.getContext()
                 .setAuthentication(UsernamePasswordAuthenticationToken.authenticated(user, null, List.of()));
         checkTags(user, method);
@@ -69,20 +69,20 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         return true;
     }
 
-    private SignedInUser authenticate(String authorization, String peerHost) {
+    private SignedInUser authenticate(String header, String peer) {
         Optional<AuthenticatedUser> user = Optional.empty();
-        boolean isBearer = hasScheme(authorization, BEARER);
+        boolean isBearer = hasScheme(header, BEARER);
         if (isBearer) {
             user = queries.authenticate(
                     LoginKind.TOKEN,
-                    tokenCredentials(authorization.substring(BEARER.length()).strip(), peerHost));
-        } else if (hasScheme(authorization, BASIC)) {
+                    parseToken(header.substring(BEARER.length()).strip(), peer));
+        } else if (hasScheme(header, BASIC)) {
             if (!settings.hasBasicAuth()) {
                 throw denied("HTTP access denied: basic auth disabled");
             }
             user = queries.authenticate(
                     LoginKind.PASSWORD,
-                    basicCredentials(authorization.substring(BASIC.length()).strip(), peerHost));
+                    parseBasic(header.substring(BASIC.length()).strip(), peer));
         }
         String challenge = (isBearer ? BEARER : defaultScheme()) + REALM;
         return SignedInUser.of(
@@ -95,23 +95,23 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         return settings.hasBasicAuth() ? BASIC : BEARER;
     }
 
-    private static boolean hasScheme(String authorization, String scheme) {
-        return authorization.regionMatches(true, 0, scheme, 0, scheme.length());
+    private static boolean hasScheme(String header, String scheme) {
+        return header.regionMatches(true, 0, scheme, 0, scheme.length());
     }
 
-    private static Credentials tokenCredentials(String token, String peerHost) {
+    private static Credentials parseToken(String token, String peer) {
         if (token.length() > Credentials.SECRET_BYTES_MAX) {
             throw ApiException.badRequest("the token exceeds the limit of " + Credentials.SECRET_BYTES_MAX + " bytes");
         }
-        return new Credentials("", token, peerHost);
+        return new Credentials("", token, peer);
     }
 
-    private static Credentials basicCredentials(String encoded, String peerHost) {
+    private static Credentials parseBasic(String encoded, String peer) {
         try {
             String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
             int colon = pair.indexOf(':');
             if (colon >= 0) {
-                return new Credentials(pair.substring(0, colon), pair.substring(colon + 1), peerHost);
+                return new Credentials(pair.substring(0, colon), pair.substring(colon + 1), peer);
             }
         } catch (IllegalArgumentException e) {
             // The exception below covers this case and a missing colon.
@@ -123,12 +123,12 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
         if (!user.has(Tag.MANAGEMENT)) {
             throw denied("Not management user");
         }
-        RequiresTag requiredTag = requiredTag(method);
-        if (requiredTag == null || user.has(requiredTag.value())) {
+        RequiresTag required = requiredTag(method);
+        if (required == null || user.has(required.value())) {
             return;
         }
         throw denied(
-                switch (requiredTag.value()) {
+                switch (required.value()) {
                     case ADMINISTRATOR -> "Not administrator user";
                     case MONITORING -> "Not monitor user";
                     case POLICYMAKER, MANAGEMENT -> "User not authorised to access object";
@@ -137,22 +137,20 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
 
     @SuppressWarnings("unchecked")
     private static void checkVhost(SignedInUser user, HandlerMethod method, HttpServletRequest request) {
-        Map<String, String> variables =
+        Map<String, String> vars =
                 (Map<String, String>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE);
-        String vhost = variables == null ? null : variables.get("vhost");
+        String vhost = vars == null ? null : vars.get("vhost");
         if (vhost != null && !user.maySee(vhost)) {
-            RequiresTag requiredTag = requiredTag(method);
-            boolean isPolicy = requiredTag != null && requiredTag.value() == Tag.POLICYMAKER;
+            RequiresTag required = requiredTag(method);
+            boolean isPolicy = required != null && required.value() == Tag.POLICYMAKER;
             throw denied(
                     isPolicy ? "User not authorised to access object" : "User not authorised to access virtual host");
         }
     }
 
     public static @Nullable RequiresTag requiredTag(HandlerMethod method) {
-        RequiresTag methodAnnotation = method.getMethodAnnotation(RequiresTag.class);
-        return methodAnnotation != null
-                ? methodAnnotation
-                : method.getBeanType().getAnnotation(RequiresTag.class);
+        RequiresTag annotation = method.getMethodAnnotation(RequiresTag.class);
+        return annotation != null ? annotation : method.getBeanType().getAnnotation(RequiresTag.class);
     }
 
     /** Creates a 401 error with the given reason. */

@@ -38,14 +38,13 @@ public final class JsonBody {
         return parse(body, errorPrefix, element -> new RawValue(Json.serialize(element)));
     }
 
-    private static JsonBody parse(
-            byte @Nullable [] body, String errorPrefix, @Nullable UnaryOperator<Object> elementMapper) {
+    private static JsonBody parse(byte @Nullable [] body, String errorPrefix, @Nullable UnaryOperator<Object> mapper) {
         if (body == null || body.length == 0) {
             return new JsonBody(new LinkedHashMap<>());
         }
         Object value;
         try {
-            value = LenientJson.read(body, MAX_VALUES, elementMapper);
+            value = LenientJson.read(body, MAX_VALUES, mapper);
         } catch (NotJsonException e) {
             throw ApiException.badRequest(errorPrefix + ": " + e.getMessage());
         }

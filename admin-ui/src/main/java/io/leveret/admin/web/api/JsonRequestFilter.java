@@ -36,25 +36,23 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
 
     private static final String MULTIPART = MediaType.MULTIPART_FORM_DATA_VALUE;
 
-    private final RequestBodyLimiter bodyLimiter;
+    private final RequestBodyLimiter limiter;
 
-    public JsonRequestFilter(RequestBodyLimiter bodyLimiter) {
-        this.bodyLimiter = bodyLimiter;
+    public JsonRequestFilter(RequestBodyLimiter limiter) {
+        this.limiter = limiter;
     }
 
     private static boolean isUpload(HttpServletRequest request) {
         String type = request.getContentType();
-        return type != null
-                && type.regionMatches(true, 0, MULTIPART, 0, MULTIPART.length())
-                && isForDefinitions(request);
+        return type != null && type.regionMatches(true, 0, MULTIPART, 0, MULTIPART.length()) && isDefinitions(request);
     }
 
-    private static boolean isForDefinitions(HttpServletRequest request) {
+    private static boolean isDefinitions(HttpServletRequest request) {
         return RequestPaths.of(request).startsWith("/api/definitions");
     }
 
     private static int maxBytes(HttpServletRequest request) {
-        return isForDefinitions(request) ? MAX_DEFINITIONS_BYTES : MAX_BODY_BYTES;
+        return isDefinitions(request) ? MAX_DEFINITIONS_BYTES : MAX_BODY_BYTES;
     }
 
     @Override
@@ -69,49 +67,44 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
                 return;
             }
         }
-        try (RequestBodyLimiter.Reservation reservation = bodyLimiter.newReservation()) {
-            long contentLength = request.getContentLengthLong();
-            int maxBytes = contentLength < 0
-                    ? (int) Math.min(maxBytes(request), bodyLimiter.maxBodyBytes())
-                    : maxBytes(request);
-            Runnable reserveMemory =
-                    () -> reservation.reserve(contentLength < 0 ? maxBytes : Math.min(contentLength, maxBytes));
+        try (RequestBodyLimiter.Reservation reservation = limiter.newReservation()) {
+            long length = request.getContentLengthLong();
+            int maxBytes = length < 0 ? (int) Math.min(maxBytes(request), limiter.maxBodyBytes()) : maxBytes(request);
+            Runnable reserve = () -> reservation.reserve(length < 0 ? maxBytes : Math.min(length, maxBytes));
             chain.doFilter(
-                    isUpload
-                            ? new UploadRequest(request, reserveMemory)
-                            : new JsonRequest(request, maxBytes, reserveMemory),
+                    isUpload ? new UploadRequest(request, reserve) : new JsonRequest(request, maxBytes, reserve),
                     response);
         }
     }
 
     private static final class UploadRequest extends HttpServletRequestWrapper {
-        private final Runnable reserveMemory;
+        private final Runnable reserve;
 
-        UploadRequest(HttpServletRequest request, Runnable reserveMemory) {
+        UploadRequest(HttpServletRequest request, Runnable reserve) {
             super(request);
-            this.reserveMemory = reserveMemory;
+            this.reserve = reserve;
         }
 
         @Override
         public Collection<Part> getParts() throws IOException, ServletException {
-            reserveMemory.run();
+            reserve.run();
             return super.getParts();
         }
     }
 
     private static final class JsonRequest extends HttpServletRequestWrapper {
         private final int maxBytes;
-        private final Runnable reserveMemory;
+        private final Runnable reserve;
 
-        JsonRequest(HttpServletRequest request, int maxBytes, Runnable reserveMemory) {
+        JsonRequest(HttpServletRequest request, int maxBytes, Runnable reserve) {
             super(request);
             this.maxBytes = maxBytes;
-            this.reserveMemory = reserveMemory;
+            this.reserve = reserve;
         }
 
         @Override
         public ServletInputStream getInputStream() throws IOException {
-            return new BoundedInputStream(super.getInputStream(), maxBytes, reserveMemory);
+            return new BoundedInputStream(super.getInputStream(), maxBytes, reserve);
         }
 
         @Override
@@ -136,11 +129,11 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
     private static final class BoundedInputStream extends ServletInputStream {
         private final ServletInputStream body;
         private final int maxBytes;
-        private final Runnable reserveMemory;
+        private final Runnable reserve;
         private long totalBytes;
 
-        BoundedInputStream(ServletInputStream body, int maxBytes, Runnable reserveMemory) {
-            this.reserveMemory = reserveMemory;
+        BoundedInputStream(ServletInputStream body, int maxBytes, Runnable reserve) {
+            this.reserve = reserve;
             this.maxBytes = maxBytes;
             this.body = body;
         }
@@ -165,7 +158,7 @@ public final class JsonRequestFilter extends OncePerRequestFilter {
                 throw new IOException("the request body exceeds the limit of " + maxBytes + " bytes");
             }
             if (totalBytes > RequestBodyLimiter.SMALL_BODY_BYTES) {
-                reserveMemory.run();
+                reserve.run();
             }
         }
 

@@ -23,7 +23,7 @@ final class OpenApiGenerator {
             List.of("disable_stats", "enable_queue_totals"),
             "SAMPLES",
             Stream.of(Window.Figures.values())
-                    .flatMap(figures -> Stream.of(figures.age(), figures.interval()))
+                    .flatMap(group -> Stream.of(group.age(), group.interval()))
                     .toList());
 
     private final SchemaGenerator schemas = new SchemaGenerator();
@@ -112,7 +112,7 @@ final class OpenApiGenerator {
                             "description",
                             "The result",
                             "content",
-                            jsonContent(operation.query().contains(PAGE) ? listOrPageSchema(schema) : schema)));
+                            jsonContent(operation.query().contains(PAGE) ? listOrPage(schema) : schema)));
         }
         if (!operation.method().equals("GET")) {
             responses.put("2XX", Map.of("description", "Done; 201 if the object is new"));
@@ -125,7 +125,7 @@ final class OpenApiGenerator {
     }
 
     /** Allows either a plain list or the wrapper that is returned if the {@code page} parameter is set. */
-    private static Map<String, Object> listOrPageSchema(Map<String, Object> list) {
+    private static Map<String, Object> listOrPage(Map<String, Object> list) {
         Map<String, Object> fields = new TreeMap<>(Map.of("items", list));
         Stream.of("page", "page_size", "page_count", "item_count", "filtered_count", "total_count")
                 .forEach(name -> fields.put(name, Map.of("type", "integer")));

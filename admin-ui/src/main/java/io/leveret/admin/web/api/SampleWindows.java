@@ -10,18 +10,17 @@ public final class SampleWindows {
     private SampleWindows() {}
 
     public static boolean isRequested(HttpServletRequest request) {
-        return Stream.of(Window.Figures.values())
-                .anyMatch(metricGroup -> request.getParameter(metricGroup.age()) != null);
+        return Stream.of(Window.Figures.values()).anyMatch(group -> request.getParameter(group.age()) != null);
     }
 
     /** Copies the request's sample parameters to the path. The node validates them. */
     public static ControlPath of(HttpServletRequest request, ControlPath path) {
         ControlPath result = path;
-        for (Window.Figures metricGroup : Window.Figures.values()) {
-            String age = request.getParameter(metricGroup.age());
-            String interval = request.getParameter(metricGroup.interval());
+        for (Window.Figures group : Window.Figures.values()) {
+            String age = request.getParameter(group.age());
+            String interval = request.getParameter(group.interval());
             if (age != null && interval != null) {
-                result = result.with(metricGroup.age(), age).with(metricGroup.interval(), interval);
+                result = result.with(group.age(), age).with(group.interval(), interval);
             }
         }
         return result;

@@ -48,26 +48,25 @@ final class SchemaGenerator {
                     .forEach(field -> fields.put(field, of(String.class)));
             return Map.of("type", "object", "properties", fields, "additionalProperties", true);
         }
-        String viewClassName = OverviewView.class.getPackageName() + "." + notation;
-        String fallbackClassName = ApiError.class.getPackageName() + "." + notation;
+        String viewClass = OverviewView.class.getPackageName() + "." + notation;
+        String fallback = ApiError.class.getPackageName() + "." + notation;
         ClassLoader loader = ApiError.class.getClassLoader();
-        return of(ClassUtils.resolveClassName(
-                ClassUtils.isPresent(viewClassName, loader) ? viewClassName : fallbackClassName, loader));
+        return of(ClassUtils.resolveClassName(ClassUtils.isPresent(viewClass, loader) ? viewClass : fallback, loader));
     }
 
     private Map<String, Object> of(Type type) {
         if (type instanceof ParameterizedType generic) {
-            Type[] typeArguments = generic.getActualTypeArguments();
+            Type[] typeArgs = generic.getActualTypeArguments();
             return generic.getRawType() == Map.class
-                    ? Map.of("type", "object", "additionalProperties", of(typeArguments[1]))
-                    : Map.of("type", "array", "items", of(typeArguments[0]));
+                    ? Map.of("type", "object", "additionalProperties", of(typeArgs[1]))
+                    : Map.of("type", "array", "items", of(typeArgs[0]));
         }
         Class<?> rawType = ClassUtils.resolvePrimitiveIfNecessary((Class<?>) type);
         Map<String, Object> simpleSchema = SIMPLE_TYPES.get(rawType.isEnum() ? String.class : rawType);
         if (simpleSchema != null) {
             return simpleSchema;
         }
-        if (Stream.of(rawType.getDeclaredMethods()).anyMatch(each -> each.isAnnotationPresent(JsonValue.class))) {
+        if (Stream.of(rawType.getDeclaredMethods()).anyMatch(method -> method.isAnnotationPresent(JsonValue.class))) {
             return of("{}"); // counters and rates, whose fields vary
         }
         String name = ClassUtils.getShortName(rawType).replaceAll("View|\\.", "");

@@ -58,8 +58,8 @@ public record Chart(
     /** Builds a chart, which has no lines if there are fewer than two instants. */
     public static Chart of(String id, String title, List<Instant> instants, List<Series> series) {
         double max = 0;
-        for (Series current : series) {
-            for (double value : current.values()) {
+        for (Series item : series) {
+            for (double value : item.values()) {
                 max = value > max ? value : max;
             }
         }
@@ -70,7 +70,7 @@ public record Chart(
         }
         List<String> grid = new ArrayList<>();
         for (int i = 0; i <= GRID_LINES; i++) {
-            grid.add(formatCoordinate(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
+            grid.add(formatCoord(BOTTOM - (BOTTOM - TOP) * i / GRID_LINES));
         }
         return new Chart(id, title, lines, grid, formatAxisLabel(top / 2), formatAxisLabel(top), times(instants));
     }
@@ -109,9 +109,9 @@ public record Chart(
             double x = LEFT + (RIGHT - LEFT) * (millis - start) / Math.max(1, end - start);
             double y = BOTTOM - (BOTTOM - TOP) * series.values().get(i) / top;
             points.append(points.length() == 0 ? "" : " ")
-                    .append(formatCoordinate(x))
+                    .append(formatCoord(x))
                     .append(',')
-                    .append(formatCoordinate(y));
+                    .append(formatCoord(y));
             previousMillis = millis;
         }
         segments.add(points.toString());
@@ -171,7 +171,7 @@ public record Chart(
                 : String.format(Locale.ROOT, "%.2f", value).replaceAll("0+$", "");
     }
 
-    private static String formatCoordinate(double value) {
+    private static String formatCoord(double value) {
         return String.format(Locale.ROOT, "%.1f", value);
     }
 }

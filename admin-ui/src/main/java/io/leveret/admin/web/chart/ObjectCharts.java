@@ -40,7 +40,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private record Metric(String label, String name) {}
 
     /** The number and length of the steps on the time axis. */
-    private record TimeAxis(int count, Duration length) {}
+    private record TimeAxis(int count, Duration step) {}
 
     /** The title, unit and metrics of a chart. */
     private record ChartSpec(String title, String unit, List<Metric> metrics) {
@@ -116,7 +116,7 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
                 ? frame.query().value("span")
                 : TEN_MINUTES;
         TimeAxis axis = Objects.requireNonNull(AXES_BY_SPAN.get(span));
-        Duration step = axis.length();
+        Duration step = axis.step();
         Duration age = step.multipliedBy(axis.count());
         List<ChartSpec> specs = specsFor(kind);
         ControlPath path = ControlPath.of("past", kind.word())

@@ -118,7 +118,7 @@ public record ArgumentEditor(List<Group> groups) {
             }
             try {
                 arguments.put(row.key(), row.parseValue());
-            } catch (DefinitionRow.ValueTypeMismatchException e) {
+            } catch (DefinitionRow.TypeMismatchException e) {
                 throw new InvalidFormFieldException("value" + i, String.valueOf(e.getMessage()));
             }
         }

@@ -42,8 +42,8 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** Thrown when a value cannot be parsed as the selected type. */
-    public static final class ValueTypeMismatchException extends Exception {
-        ValueTypeMismatchException(String message) {
+    public static final class TypeMismatchException extends Exception {
+        TypeMismatchException(String message) {
             super(message);
         }
     }
@@ -75,14 +75,13 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** Parses the value according to the row's type. */
-    public Object parseValue() throws ValueTypeMismatchException {
+    public Object parseValue() throws TypeMismatchException {
         String text = value.strip();
         return switch (type) {
             case STRING -> value;
             case BOOLEAN -> {
                 if (!text.equals("true") && !text.equals("false")) {
-                    throw new ValueTypeMismatchException(
-                            key + ": a Boolean is true or false; “" + value + "” is neither.");
+                    throw new TypeMismatchException(key + ": a Boolean is true or false; “" + value + "” is neither.");
                 }
                 yield Boolean.valueOf(text);
             }
@@ -92,7 +91,7 @@ public record DefinitionRow(String key, String value, Type type, String error) {
     }
 
     /** Parses a comma-separated list or a JSON array. */
-    private Object parseList(String text) throws ValueTypeMismatchException {
+    private Object parseList(String text) throws TypeMismatchException {
         if (text.isEmpty()) {
             return List.of();
         }
@@ -102,18 +101,18 @@ public record DefinitionRow(String key, String value, Type type, String error) {
         try {
             return Objects.requireNonNull(LenientJson.read(text));
         } catch (NotJsonException e) {
-            throw new ValueTypeMismatchException(key + ": “" + value + "” is not a JSON list: " + e.getMessage() + ".");
+            throw new TypeMismatchException(key + ": “" + value + "” is not a JSON list: " + e.getMessage() + ".");
         }
     }
 
-    private Object parseNumber(String text) throws ValueTypeMismatchException {
+    private Object parseNumber(String text) throws TypeMismatchException {
         try {
             return Long.valueOf(text);
         } catch (NumberFormatException notInteger) {
             try {
                 return Double.valueOf(text);
             } catch (NumberFormatException e) {
-                throw new ValueTypeMismatchException(key + ": “" + value + "” is not a number.");
+                throw new TypeMismatchException(key + ": “" + value + "” is not a number.");
             }
         }
     }

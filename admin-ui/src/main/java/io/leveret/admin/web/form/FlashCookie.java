@@ -35,7 +35,7 @@ final class FlashCookie implements FlashMapManager {
     /** Much longer than a redirect takes, to allow for clock skew between admins. */
     private static final Duration VALIDITY = Duration.ofMinutes(5);
 
-    private static final String RESULT_UNAVAILABLE_MESSAGE =
+    private static final String RESULT_UNAVAILABLE =
             "Another admin has processed the form, and the result is too large to show here."
                     + " History has the outcome. To see such results, use sticky sessions on the load balancer.";
 
@@ -44,8 +44,8 @@ final class FlashCookie implements FlashMapManager {
     private final Caller caller;
     private final Clock clock;
 
-    FlashCookie(ClusterSettings clusterSettings, Caller caller, Clock clock) {
-        this.cipher = new CookieCipher("notice", clusterSettings.sharedSecret());
+    FlashCookie(ClusterSettings cluster, Caller caller, Clock clock) {
+        this.cipher = new CookieCipher("notice", cluster.sharedSecret());
         this.caller = caller;
         this.clock = clock;
     }
@@ -91,7 +91,7 @@ final class FlashCookie implements FlashMapManager {
         FlashMap flash = sessionFlash == null ? new FlashMap() : sessionFlash;
         flash.putAll(payload.attributes());
         if (!payload.isWhole() && sessionFlash == null) {
-            flash.putIfAbsent("unfinished", RESULT_UNAVAILABLE_MESSAGE);
+            flash.putIfAbsent("unfinished", RESULT_UNAVAILABLE);
         }
         return flash;
     }

@@ -21,12 +21,12 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
         /** Returns null unless the value is a string, a Leveret record, or a list of either. */
         static @Nullable Value of(@Nullable Object value) {
             Object sample = value instanceof List<?> list ? (list.isEmpty() ? "" : list.get(0)) : value;
-            return sample != null && isSupportedType(sample.getClass())
+            return sample != null && isSupported(sample.getClass())
                     ? new Value(sample.getClass().getName(), Json.toTree(value))
                     : null;
         }
 
-        private static boolean isSupportedType(Class<?> type) {
+        private static boolean isSupported(Class<?> type) {
             return type == String.class || (type.isRecord() && type.getName().startsWith("io.leveret."));
         }
 
@@ -35,7 +35,7 @@ record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Ma
         Object deserialize() {
             try {
                 Class<?> valueClass = Class.forName(type, false, FlashPayload.class.getClassLoader());
-                if (!isSupportedType(valueClass)) {
+                if (!isSupported(valueClass)) {
                     return null;
                 }
                 return json.isArray()

@@ -15,7 +15,7 @@ public final class FormAction {
 
     /** Runs an action that returns its success message. */
     public static void run(RedirectAttributes flash, Supplier<String> action) {
-        runSteps(flash, completedSteps -> action.get());
+        runSteps(flash, completed -> action.get());
     }
 
     /**
@@ -23,14 +23,13 @@ public final class FormAction {
      * what was completed.
      */
     public static void runSteps(RedirectAttributes flash, Function<List<String>, String> action) {
-        List<String> completedSteps = new ArrayList<>();
+        List<String> completed = new ArrayList<>();
         try {
-            flash.addFlashAttribute("done", action.apply(completedSteps));
+            flash.addFlashAttribute("done", action.apply(completed));
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             String reason = toSentence(String.valueOf(e.getMessage()));
-            if (!completedSteps.isEmpty()) {
-                flash.addFlashAttribute(
-                        "unfinished", String.join(" ", completedSteps) + " The next step failed. " + reason);
+            if (!completed.isEmpty()) {
+                flash.addFlashAttribute("unfinished", String.join(" ", completed) + " The next step failed. " + reason);
             } else if (e instanceof BrokerRefusedException) {
                 flash.addFlashAttribute("refused", reason);
             } else {

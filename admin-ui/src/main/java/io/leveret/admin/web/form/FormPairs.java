@@ -16,7 +16,7 @@ public final class FormPairs {
     private static final Pattern PAIR =
             Pattern.compile("\\s*+([^=,\"]++)=\\s*+(?:\"([^\"]*+)\"\\s*+|([^,\"]*+))(?:,|$)");
 
-    private static final int MAX_EXCERPT_LENGTH = 60;
+    private static final int EXCERPT_CHARS = 60;
 
     private FormPairs() {}
 
@@ -37,14 +37,14 @@ public final class FormPairs {
             if (!matcher.region(position, text.length()).lookingAt()) {
                 throw new InvalidFormFieldException(
                         field,
-                        "The " + field + " cannot be read from " + quoteExcerpt(text.substring(position))
+                        "The " + field + " cannot be read from " + quote(text.substring(position))
                                 + " on. Write key = value, and put a value with a comma in double quotes.");
             }
             Object value =
                     matcher.group(2) == null ? parseValue(matcher.group(3).strip()) : matcher.group(2);
             if (pairs.put(matcher.group(1).strip(), value) != null) {
                 throw new InvalidFormFieldException(
-                        field, "The " + field + " have " + quoteExcerpt(matcher.group(1)) + " twice. Remove one.");
+                        field, "The " + field + " have " + quote(matcher.group(1)) + " twice. Remove one.");
             }
         }
         return pairs;
@@ -67,8 +67,7 @@ public final class FormPairs {
         return text.equals("true") || text.equals("false") ? (Object) Boolean.valueOf(text) : text;
     }
 
-    private static String quoteExcerpt(String text) {
-        return "“" + (text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "…" : text).strip()
-                + "”";
+    private static String quote(String text) {
+        return "“" + (text.length() > EXCERPT_CHARS ? text.substring(0, EXCERPT_CHARS) + "…" : text).strip() + "”";
     }
 }

@@ -26,17 +26,17 @@ public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
      */
     public static ColumnSelection of(String listName, List<Column> offered, HttpServletRequest request) {
         String attribute = "columns." + listName;
-        String[] parameterValues = request.getParameterValues("columns");
-        if (parameterValues == null && request.getSession().getAttribute(attribute) instanceof ColumnSelection saved) {
+        String[] values = request.getParameterValues("columns");
+        if (values == null && request.getSession().getAttribute(attribute) instanceof ColumnSelection saved) {
             return saved;
         }
-        List<String> requestedKeys = parameterValues == null ? List.of("usual") : List.of(parameterValues);
+        List<String> requested = values == null ? List.of("usual") : List.of(values);
         ColumnSelection selection = new ColumnSelection(
                 offered,
                 offered.stream()
-                        .filter(column -> requestedKeys.contains("usual")
+                        .filter(column -> requested.contains("usual")
                                 ? column.isVisibleByDefault()
-                                : requestedKeys.contains(column.key()))
+                                : requested.contains(column.key()))
                         .map(Column::key)
                         .collect(Collectors.toUnmodifiableSet()));
         request.getSession().setAttribute(attribute, selection);

@@ -48,13 +48,13 @@ public record ListedQueue(QueueSafety group, String name, boolean matchesFilter,
             List<QueueSafety> groups, Predicate<QueueSafety> filter, Order order, HttpServletRequest request) {
         List<ListedQueue> queues = new ArrayList<>();
         for (QueueSafety group : groups) {
-            boolean matchesFilter = filter.test(group);
+            boolean matches = filter.test(group);
             String rank = order.rank().apply(group);
             for (String name : group.names()) {
                 queues.add(new ListedQueue(
                         group,
                         name,
-                        matchesFilter,
+                        matches,
                         rank,
                         order.values().of(group.queue().vhost(), name)));
             }

@@ -54,27 +54,27 @@ public class PageAccessInterceptor implements HandlerInterceptor {
                 || request.getDispatcherType() == DispatcherType.ERROR) {
             return true;
         }
-        Authentication authentication = SecurityContextHolder.getContext().getAuthentication();
-        Object login = authentication == null ? null : authentication.getPrincipal();
-        boolean isSso = login instanceof ExternalLogin externalLogin && externalLogin.sso() != null;
+        Authentication auth = SecurityContextHolder.getContext().getAuthentication();
+        Object login = auth == null ? null : auth.getPrincipal();
+        boolean isSso = login instanceof ExternalLogin external && external.sso() != null;
         // The cookie may predate the disabling of password logins.
         if (!isSso && !settings.hasPasswordForm()) {
             logOut("/login?expired", request, response);
             return false;
         }
-        SignedInUser currentUser = refreshUser(login, request, response)
+        SignedInUser current = refreshUser(login, request, response)
                 .map(user -> SignedInUser.of(user, queries))
                 .orElse(null);
-        if (currentUser == null) {
+        if (current == null) {
             handleExpiredLogin(isSso, request, response);
             return false;
         }
         // Use a new context, because the session's context is shared with its other requests.
-        SecurityContextHolder.setContext(new SecurityContextImpl(
-                UsernamePasswordAuthenticationToken.authenticated(currentUser, null, List.of())));
-        RequiresTag requiredTag = ApiAccessInterceptor.requiredTag(method);
-        if (requiredTag != null) {
-            NoAccessException.requireTag(currentUser, requiredTag.value());
+        SecurityContextHolder.setContext(
+                new SecurityContextImpl(UsernamePasswordAuthenticationToken.authenticated(current, null, List.of())));
+        RequiresTag required = ApiAccessInterceptor.requiredTag(method);
+        if (required != null) {
+            NoAccessException.requireTag(current, required.value());
         }
         return true;
     }
@@ -82,8 +82,8 @@ public class PageAccessInterceptor implements HandlerInterceptor {
     /** Returns the user with up-to-date permissions, or empty if the login is no longer valid. */
     private Optional<AuthenticatedUser> refreshUser(
             @Nullable Object login, HttpServletRequest request, HttpServletResponse response) {
-        if (login instanceof ExternalLogin externalLogin) {
-            return externalLogins.currentUser(externalLogin, request, response);
+        if (login instanceof ExternalLogin external) {
+            return externalLogins.currentUser(external, request, response);
         }
         return login instanceof SignedInUser sessionUser
                 ? queries.findPermissions(sessionUser.name())

@@ -139,8 +139,8 @@ public final class PageFrame {
     }
 
     /** Whether objects of the given vhost are displayed: the user may see it, and it is selected or all vhosts are. */
-    public boolean shows(String candidate) {
-        return user.maySee(candidate) && (vhost().isEmpty() || vhost().equals(candidate));
+    public boolean shows(String objectVhost) {
+        return user.maySee(objectVhost) && (vhost().isEmpty() || vhost().equals(objectVhost));
     }
 
     /** Assesses the safety of the queue groups in the displayed vhosts. */

@@ -41,7 +41,7 @@ class PageFrameAdvice implements ClusterCache {
     private final QueueList queueList;
     private final NodeMonitor nodeMonitor;
     private final Clock clock;
-    private final AtomicReference<@Nullable VerdictCounts> verdictCounts = new AtomicReference<>();
+    private final AtomicReference<@Nullable VerdictCache> verdictCache = new AtomicReference<>();
     private @Nullable Health cachedHealth;
 
     PageFrameAdvice(BrokerQueries queries, QueueList queueList, NodeMonitor nodeMonitor, Clock clock) {
@@ -54,7 +54,7 @@ class PageFrameAdvice implements ClusterCache {
     private record Health(long fetchedAtMillis, OverviewView overview, ClusterState nodes, List<String> vhosts) {}
 
     /** Cached verdict counts per vhost, together with the inputs from which they were computed. */
-    private record VerdictCounts(
+    private record VerdictCache(
             List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
     /** A POST usually ends in a redirect, so it loads the cluster state only if a page is actually rendered. */
@@ -107,9 +107,9 @@ class PageFrameAdvice implements ClusterCache {
         if (cached != null && clock.millis() - cached.fetchedAtMillis() < HEALTH_CACHE_MILLIS) {
             return cached;
         }
-        OverviewView overview = queries.get(ControlPath.of("overview").withoutStatistics(), OverviewView.class);
+        OverviewView overview = queries.get(ControlPath.of("overview").withoutStats(), OverviewView.class);
         ClusterState nodes = nodeMonitor.read();
-        List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStatistics(), VhostView.class).stream()
+        List<String> vhosts = queries.list(ControlPath.of("vhosts").withoutStats(), VhostView.class).stream()
                 .map(VhostView::name)
                 .toList();
         Health health = new Health(clock.millis(), overview, nodes, vhosts);
@@ -125,9 +125,9 @@ class PageFrameAdvice implements ClusterCache {
     @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
     private Map<String, Map<Verdict, Long>> verdictsByVhost(ClusterState nodes) {
         List<QueueGroup> queues = queueList.groups();
-        VerdictCounts cached = verdictCounts.get();
+        VerdictCache cached = verdictCache.get();
         if (cached == null || cached.queues() != queues || cached.nodes() != nodes) {
-            cached = new VerdictCounts(
+            cached = new VerdictCache(
                     queues,
                     nodes,
                     queues.stream()
@@ -137,7 +137,7 @@ class PageFrameAdvice implements ClusterCache {
                                             queue ->
                                                     QueueSafety.of(queue, nodes).verdict(),
                                             Collectors.summingLong(QueueGroup::size)))));
-            verdictCounts.set(cached);
+            verdictCache.set(cached);
         }
         return cached.verdicts();
     }

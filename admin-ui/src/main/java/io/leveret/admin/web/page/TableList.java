@@ -41,33 +41,31 @@ public record TableList<T>(
 
     /** Tests a row against the name filter and the other query parameters. */
     public interface Filter<T> {
-        boolean matches(T row, Predicate<String> nameFilter, Map<String, String> parameters);
+        boolean matches(T row, Predicate<String> nameFilter, Map<String, String> params);
     }
 
     /** Returns the requested page. The parameters of a POST belong to its form and are ignored. */
     public static <T> TableList<T> of(List<T> allRows, Columns<T> columns, HttpServletRequest request) {
-        Map<String, String> parameters = PageQuery.of(request).parameters();
+        Map<String, String> params = PageQuery.of(request).parameters();
         String error = "";
         List<T> matching;
         try {
-            Predicate<String> nameFilter =
-                    textFilter(parameters.getOrDefault("name", ""), parameters.containsKey("use_regex"));
-            matching = applyFilter(allRows, columns.filter(), nameFilter, parameters);
+            Predicate<String> nameFilter = textFilter(params.getOrDefault("name", ""), params.containsKey("use_regex"));
+            matching = applyFilter(allRows, columns.filter(), nameFilter, params);
         } catch (IllegalArgumentException e) {
             error = e instanceof PatternSyntaxException syntax
                     ? syntax.getDescription() + ", at character " + (syntax.getIndex() + 1)
                     : String.valueOf(e.getMessage());
-            matching = applyFilter(allRows, columns.filter(), candidate -> true, parameters);
+            matching = applyFilter(allRows, columns.filter(), candidate -> true, params);
         }
-        String sort = parameters.getOrDefault("sort", columns.defaultSort());
+        String sort = params.getOrDefault("sort", columns.defaultSort());
         Comparator<T> order = columns.sorts().get(sort);
         if (order != null) {
-            matching.sort("desc".equals(parameters.get("dir")) ? order.reversed() : order);
+            matching.sort("desc".equals(params.get("dir")) ? order.reversed() : order);
         }
-        int pageSize =
-                Math.min(MAX_PAGE_SIZE, Math.max(1, parseIntOrDefault(parameters.get("page_size"), DEFAULT_PAGE_SIZE)));
+        int pageSize = Math.min(MAX_PAGE_SIZE, Math.max(1, parseInt(params.get("page_size"), DEFAULT_PAGE_SIZE)));
         int pages = Math.max(1, (matching.size() + pageSize - 1) / pageSize);
-        int page = Math.min(pages, Math.max(1, parseIntOrDefault(parameters.get("page"), 1)));
+        int page = Math.min(pages, Math.max(1, parseInt(params.get("page"), 1)));
         int from = (page - 1) * pageSize;
         return new TableList<>(
                 List.copyOf(matching.subList(from, Math.min(matching.size(), from + pageSize))),
@@ -76,14 +74,14 @@ public record TableList<T>(
                 page,
                 pageSize,
                 error,
-                parameters,
+                params,
                 columns.defaultSort());
     }
 
     private static <T> List<T> applyFilter(
-            List<T> allRows, Filter<T> filter, Predicate<String> nameFilter, Map<String, String> parameters) {
+            List<T> allRows, Filter<T> filter, Predicate<String> nameFilter, Map<String, String> params) {
         return allRows.stream()
-                .filter(row -> filter.matches(row, nameFilter, parameters))
+                .filter(row -> filter.matches(row, nameFilter, params))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
@@ -105,11 +103,10 @@ public record TableList<T>(
     /** Describes the displayed range, such as {@code 48 queues, 1–12 shown}. */
     public String range(String noun) {
         int from = (page - 1) * pageSize;
-        String visibleRange =
-                rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
+        String range = rows.isEmpty() || pages() == 1 ? "" : ", " + (from + 1) + "–" + (from + rows.size()) + " shown";
         return matching == total
-                ? Formats.count(total, noun) + visibleRange
-                : Formats.number(matching) + " of " + Formats.count(total, noun) + visibleRange;
+                ? Formats.count(total, noun) + range
+                : Formats.number(matching) + " of " + Formats.count(total, noun) + range;
     }
 
     public List<Integer> nearPages() {
@@ -126,14 +123,14 @@ public record TableList<T>(
 
     /** The link that sorts by a column, or reverses the order if the list is already sorted by it. */
     public String sortLink(String column) {
-        boolean isCurrentSort = column.equals(sortColumn());
-        return link(Map.of("sort", column, "dir", isCurrentSort && !isDescending() ? "desc" : "asc", "page", "1"));
+        boolean isCurrent = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isCurrent && !isDescending() ? "desc" : "asc", "page", "1"));
     }
 
     /** Like {@link #sortLink}, but sorts in descending order first, for numeric columns. */
     public String largestFirstLink(String column) {
-        boolean isCurrentSort = column.equals(sortColumn());
-        return link(Map.of("sort", column, "dir", isCurrentSort && isDescending() ? "asc" : "desc", "page", "1"));
+        boolean isCurrent = column.equals(sortColumn());
+        return link(Map.of("sort", column, "dir", isCurrent && isDescending() ? "asc" : "desc", "page", "1"));
     }
 
     /** The value of {@code aria-sort} for a column's heading; null when the list is not sorted by it. */
@@ -173,7 +170,7 @@ public record TableList<T>(
     }
 
     /** Parses a non-negative integer, or returns the default if the text is missing or invalid. */
-    public static int parseIntOrDefault(@Nullable String text, int defaultValue) {
+    public static int parseInt(@Nullable String text, int defaultValue) {
         return text != null && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : defaultValue;
     }
 }

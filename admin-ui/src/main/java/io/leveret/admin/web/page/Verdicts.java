@@ -45,7 +45,7 @@ public final class Verdicts {
             case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
             case ALARM -> "stopped taking publishes, because of an alarm";
             case LEADER_UNREACHABLE -> "a leader that the clients of another node cannot reach";
-            case MESSAGES_AWAY -> absentMessages(queues);
+            case MESSAGES_AWAY -> describeMissing(queues);
             case MIRRORS_AWAY -> "no working mirror";
             case NOT_SYNCHRONISED -> "no synchronised mirror";
             case SYNCING -> "no mirror in sync yet";
@@ -68,16 +68,16 @@ public final class Verdicts {
     }
 
     /** Returns a phrase such as "about 120 older messages only on rabbit1@localhost". */
-    private static String absentMessages(List<QueueSafety> queues) {
-        long knownCount = queues.stream()
-                .mapToLong(queue -> Objects.requireNonNullElse(queue.messagesAbsent(), 0L) * queue.count())
+    private static String describeMissing(List<QueueSafety> queues) {
+        long known = queues.stream()
+                .mapToLong(queue -> Objects.requireNonNullElse(queue.missingMessages(), 0L) * queue.count())
                 .sum();
         String nodes = String.join(" and ", Advice.nodesWithMissingMessages(queues));
-        if (knownCount == 0) {
+        if (known == 0) {
             return "an unknown number of older messages on " + nodes;
         }
-        return (queues.stream().anyMatch(queue -> queue.messagesAbsent() == null) ? "at least " : "about ")
-                + Formats.count(knownCount, "older message") + " only on " + nodes;
+        return (queues.stream().anyMatch(queue -> queue.missingMessages() == null) ? "at least " : "about ")
+                + Formats.count(known, "older message") + " only on " + nodes;
     }
 
     /** Returns a label for the cluster's most severe condition, given the number of queues with each verdict. */

@@ -26,10 +26,8 @@ public final class Formats {
             return UNKNOWN;
         }
         // Fast path: a long list has thousands of small numbers, and the formatter is slow.
-        long longValue = value.longValue();
-        return longValue >= 0 && longValue < 1_000
-                ? Long.toString(longValue)
-                : String.format(Locale.ROOT, "%,d", longValue);
+        long n = value.longValue();
+        return n >= 0 && n < 1_000 ? Long.toString(n) : String.format(Locale.ROOT, "%,d", n);
     }
 
     /** Formats a size, such as {@code 2.1 GB}. */

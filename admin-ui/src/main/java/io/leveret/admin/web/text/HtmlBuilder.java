@@ -9,32 +9,32 @@ import org.springframework.web.util.HtmlUtils;
  * must be constants. Not thread-safe.
  */
 public final class HtmlBuilder {
-    private final StringBuilder buffer = new StringBuilder();
+    private final StringBuilder buf = new StringBuilder();
     private final Deque<String> openTags = new ArrayDeque<>();
 
     /** @param attributes alternating names and values; attributes with an empty value are omitted */
     public HtmlBuilder open(String tag, String... attributes) {
-        buffer.append('<').append(tag);
+        buf.append('<').append(tag);
         for (int i = 0; i < attributes.length; i += 2) {
             if (!attributes[i + 1].isEmpty()) {
-                buffer.append(' ').append(attributes[i]).append("=\"");
+                buf.append(' ').append(attributes[i]).append("=\"");
                 text(attributes[i + 1]);
-                buffer.append('"');
+                buf.append('"');
             }
         }
-        buffer.append('>');
+        buf.append('>');
         openTags.push(tag);
         return this;
     }
 
     /** Closes the innermost open element. */
     public HtmlBuilder close() {
-        buffer.append("</").append(openTags.pop()).append('>');
+        buf.append("</").append(openTags.pop()).append('>');
         return this;
     }
 
     public HtmlBuilder text(String text) {
-        buffer.append(HtmlUtils.htmlEscape(text, "UTF-8"));
+        buf.append(HtmlUtils.htmlEscape(text, "UTF-8"));
         return this;
     }
 
@@ -45,6 +45,6 @@ public final class HtmlBuilder {
 
     @Override
     public String toString() {
-        return buffer.toString();
+        return buf.toString();
     }
 }

@@ -12,7 +12,7 @@ interface ChannelTransport {
     /** Queues a write without blocking. Writes run in call order, and a failure closes the connection. */
     void enqueueWrite(WriteTask task);
 
-    int maxFrame();
+    int frameMax();
 
     /** Returns whether the remote broker has stopped reading because of an alarm. */
     boolean isBlocked();

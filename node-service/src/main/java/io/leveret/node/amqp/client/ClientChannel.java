@@ -30,14 +30,14 @@ public final class ClientChannel implements AutoCloseable {
     /** Size of the content header fields before the properties: class id, weight and body size. */
     private static final int HEADER_PREFIX_BYTES = 12;
 
-    private static final int MAX_REPLICATION_RESPONSE_BYTES = 128 << 20;
+    private static final int MAX_RESPONSE_BYTES = 128 << 20;
 
     private final ChannelTransport connection;
     private final int number;
     private final ChannelListener listener;
     private final IncomingContent content;
     /** Pending requests, in the order in which the broker responds. Guarded by this, like {@link #failure}. */
-    private final Queue<CompletableFuture<Method>> pendingRequests = new ArrayDeque<>();
+    private final Queue<CompletableFuture<Method>> pending = new ArrayDeque<>();
 
     private final CompletableFuture<Boolean> closeFuture = new CompletableFuture<>();
     private @Nullable ClientException failure;
@@ -73,7 +73,7 @@ public final class ClientChannel implements AutoCloseable {
             return CompletableFuture.failedFuture(new ClientException(String.valueOf(e.getMessage())));
         }
         CompletableFuture<Method> response = new CompletableFuture<>();
-        pendingRequests.add(response);
+        pending.add(response);
         return response;
     }
 
@@ -130,7 +130,7 @@ public final class ClientChannel implements AutoCloseable {
 
     /** Returns the maximum size of message properties that fit into one frame of this connection. */
     public int maxPropertyBytes() {
-        return FrameEncoder.maxPayloadBytes(connection.maxFrame()) - HEADER_PREFIX_BYTES;
+        return FrameEncoder.maxPayloadBytes(connection.frameMax()) - HEADER_PREFIX_BYTES;
     }
 
     /** Publishes as mandatory, without blocking: the caller bounds {@link #unsentBytes}. Does nothing on a closed channel. */
@@ -142,7 +142,7 @@ public final class ClientChannel implements AutoCloseable {
         unsentBytes.addAndGet(message.memoryBytes());
         connection.enqueueWrite(socket -> {
             if (!isAbandoned) {
-                socket.write(number, method, message, connection.maxFrame());
+                socket.write(number, method, message, connection.frameMax());
             }
             if (unsentBytes.addAndGet(-message.memoryBytes()) == 0) {
                 listener.onPublishesWritten();
@@ -214,25 +214,25 @@ public final class ClientChannel implements AutoCloseable {
     }
 
     private void appendFragment(ReplicationMethod fragment) {
-        ByteArrayOutputStream buffer = partialResponse == null ? new ByteArrayOutputStream() : partialResponse;
+        ByteArrayOutputStream buf = partialResponse == null ? new ByteArrayOutputStream() : partialResponse;
         partialResponse = null;
-        if (buffer.size() + fragment.bytes().length > MAX_REPLICATION_RESPONSE_BYTES) {
-            terminate(new ClientException(
-                    "replication response exceeds the limit of " + MAX_REPLICATION_RESPONSE_BYTES + " bytes"));
+        if (buf.size() + fragment.bytes().length > MAX_RESPONSE_BYTES) {
+            terminate(
+                    new ClientException("replication response exceeds the limit of " + MAX_RESPONSE_BYTES + " bytes"));
             return;
         }
-        buffer.writeBytes(fragment.bytes());
+        buf.writeBytes(fragment.bytes());
         if (fragment.isLast()) {
-            completeRequest(new ReplicationMethod(true, buffer.toByteArray()));
+            completeRequest(new ReplicationMethod(true, buf.toByteArray()));
         } else {
-            partialResponse = buffer;
+            partialResponse = buf;
         }
     }
 
     private void completeRequest(Method method) {
         CompletableFuture<Method> response;
         synchronized (this) {
-            response = pendingRequests.poll();
+            response = pending.poll();
         }
         if (response != null) {
             response.complete(method);
@@ -245,8 +245,8 @@ public final class ClientChannel implements AutoCloseable {
             return false;
         }
         failure = reason;
-        pendingRequests.forEach(future -> future.completeExceptionally(reason));
-        pendingRequests.clear();
+        pending.forEach(future -> future.completeExceptionally(reason));
+        pending.clear();
         return true;
     }
 

@@ -24,42 +24,41 @@ final class FrameSocket {
 
     private static final int READ_BUFFER_BYTES = 32 << 10;
 
-    private final Socket tcpSocket;
+    private final Socket tcp;
     private final InputStream in;
     private final OutputStream out;
     private final ByteBuf readBuffer = Unpooled.buffer(READ_BUFFER_BYTES);
 
-    private FrameSocket(Socket tcpSocket, Socket ioSocket) throws IOException {
-        this.tcpSocket = tcpSocket;
+    private FrameSocket(Socket tcp, Socket ioSocket) throws IOException {
+        this.tcp = tcp;
         this.in = ioSocket.getInputStream();
         this.out = ioSocket.getOutputStream();
     }
 
     static FrameSocket connect(ClientSettings settings) throws IOException {
-        Socket tcpSocket = new Socket();
+        Socket tcp = new Socket();
         FrameSocket frameSocket = null;
         try {
-            tcpSocket.setTcpNoDelay(true);
-            tcpSocket.connect(new InetSocketAddress(settings.host(), settings.port()), settings.connectMillis());
-            tcpSocket.setSoTimeout(settings.connectMillis());
+            tcp.setTcpNoDelay(true);
+            tcp.connect(new InetSocketAddress(settings.host(), settings.port()), settings.connectMillis());
+            tcp.setSoTimeout(settings.connectMillis());
             ClientTls tls = settings.tls();
-            frameSocket = new FrameSocket(
-                    tcpSocket, tls == null ? tcpSocket : tls.connect(tcpSocket, settings.host(), settings.port()));
+            frameSocket = new FrameSocket(tcp, tls == null ? tcp : tls.connect(tcp, settings.host(), settings.port()));
             return frameSocket;
         } finally {
             if (frameSocket == null) {
-                tcpSocket.close();
+                tcp.close();
             }
         }
     }
 
     int localPort() {
-        return tcpSocket.getLocalPort();
+        return tcp.getLocalPort();
     }
 
     /** Sets the time after which {@link #decodeNext} throws {@link SocketTimeoutException}; 0 disables it. */
     void setReadTimeout(int millis) throws IOException {
-        tcpSocket.setSoTimeout(millis);
+        tcp.setSoTimeout(millis);
     }
 
     /** Decodes one frame if it is buffered, and otherwise blocks to read more bytes. */
@@ -108,13 +107,13 @@ final class FrameSocket {
 
     /** Makes {@link #close} reset the connection, so that the kernel discards unsent bytes. */
     void resetOnClose() throws IOException {
-        tcpSocket.setSoLinger(true, 0);
+        tcp.setSoLinger(true, 0);
     }
 
     /** Closes the underlying TCP socket, because closing the TLS socket would wait for a blocked writer. */
     void close() {
         try {
-            tcpSocket.close();
+            tcp.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

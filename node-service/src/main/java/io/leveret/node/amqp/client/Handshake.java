@@ -34,7 +34,7 @@ final class Handshake implements FrameSink {
             "authentication_failure_close");
 
     /** The result of the negotiation. {@code clusterName} is empty if the broker reports none. */
-    record NegotiatedSettings(String clusterName, int channelMax, int frameMax, int heartbeatSeconds) {}
+    record Negotiated(String clusterName, int channelMax, int frameMax, int heartbeatSeconds) {}
 
     private final FrameSocket socket;
     private final ClientSettings settings;
@@ -46,15 +46,14 @@ final class Handshake implements FrameSink {
         this.settings = settings;
     }
 
-    /** Performs the handshake. {@code connectionName} is the connection name that the remote broker displays. */
-    NegotiatedSettings perform(String connectionName) throws IOException, ClientException {
+    /** Performs the handshake. {@code name} is the connection name that the remote broker displays. */
+    Negotiated perform(String name) throws IOException, ClientException {
         socket.write(ProtocolHeader.supportedHeader());
         ConnectionMethod.Start start = expect(ConnectionMethod.Start.class);
         String mechanism = selectMechanism(start);
-        send(new ConnectionMethod.StartOk(
-                clientProperties(connectionName), mechanism, saslResponse(mechanism), "en_US"));
+        send(new ConnectionMethod.StartOk(clientProperties(name), mechanism, saslResponse(mechanism), "en_US"));
         ConnectionMethod.Tune tune = expect(ConnectionMethod.Tune.class);
-        NegotiatedSettings negotiated = new NegotiatedSettings(
+        Negotiated negotiated = new Negotiated(
                 Objects.toString(start.serverProperties().get("cluster_name"), ""),
                 lowerLimit(lowerLimit(settings.channelMax(), MAX_CHANNELS), tune.channelMax()),
                 Math.max(
@@ -90,11 +89,13 @@ final class Handshake implements FrameSink {
         };
     }
 
-    private static Map<String, @Nullable Object> clientProperties(String connectionName) {
+    private static Map<String, @Nullable Object> clientProperties(String name) {
         Map<String, @Nullable Object> properties = new LinkedHashMap<>();
         properties.put("product", "Leveret");
-        properties.put("connection_name", connectionName);
-        properties.put("capabilities", CAPABILITIES.stream().collect(Collectors.toMap(each -> each, each -> true)));
+        properties.put("connection_name", name);
+        properties.put(
+                "capabilities",
+                CAPABILITIES.stream().collect(Collectors.toMap(capability -> capability, capability -> true)));
         return properties;
     }
 

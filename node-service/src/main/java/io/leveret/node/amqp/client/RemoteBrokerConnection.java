@@ -37,7 +37,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final FrameSocket socket;
-    private final Handshake.NegotiatedSettings negotiated;
+    private final Handshake.Negotiated negotiated;
     private final int maxMessageBytes;
     private final NodeClock clock;
     private final BlockingThread reader = new BlockingThread("bridge-reader", this::onUnexpectedError);
@@ -48,10 +48,10 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     private final AtomicBoolean isHeartbeatPending = new AtomicBoolean();
     private volatile boolean isBlocked;
     /** The channel that just received a content header, and must admit the body. Accessed only by the reader thread. */
-    private @Nullable ClientChannel channelAwaitingAdmission;
+    private @Nullable ClientChannel pendingChannel;
 
     private RemoteBrokerConnection(
-            FrameSocket socket, Handshake.NegotiatedSettings negotiated, int maxMessageBytes, NodeClock clock) {
+            FrameSocket socket, Handshake.Negotiated negotiated, int maxMessageBytes, NodeClock clock) {
         this.socket = socket;
         this.negotiated = negotiated;
         this.maxMessageBytes = maxMessageBytes;
@@ -70,7 +70,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
             FrameSocket socket = FrameSocket.connect(settings);
             RemoteBrokerConnection connection = null;
             try {
-                Handshake.NegotiatedSettings negotiated = new Handshake(socket, settings).perform(name);
+                Handshake.Negotiated negotiated = new Handshake(socket, settings).perform(name);
                 connection = new RemoteBrokerConnection(socket, negotiated, maxMessageBytes, clock);
                 connection.reader.execute(connection::readLoop);
                 return connection;
@@ -97,7 +97,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
         return negotiated.clusterName();
     }
 
-    public int maxChannel() {
+    public int channelMax() {
         return negotiated.channelMax();
     }
 
@@ -153,7 +153,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
         }
 
         @Override
-        public int maxFrame() {
+        public int frameMax() {
             return negotiated.frameMax();
         }
 
@@ -189,11 +189,10 @@ public final class RemoteBrokerConnection implements AutoCloseable {
 
     /** Reads and decodes available input. Returns false if the read timed out. */
     private boolean tryRead(FrameDecoder decoder) throws IOException {
-        if (channelAwaitingAdmission != null
-                && !channelAwaitingAdmission.content().admit()) {
+        if (pendingChannel != null && !pendingChannel.content().admit()) {
             return true;
         }
-        channelAwaitingAdmission = null;
+        pendingChannel = null;
         try {
             socket.decodeNext(decoder);
             return true;
@@ -204,8 +203,8 @@ public final class RemoteBrokerConnection implements AutoCloseable {
 
     private void sendHeartbeat() {
         if (isHeartbeatPending.compareAndSet(false, true)) {
-            transport.enqueueWrite(frameSocket -> {
-                frameSocket.write(FrameSocket.encodeHeartbeat());
+            transport.enqueueWrite(out -> {
+                out.write(FrameSocket.encodeHeartbeat());
                 isHeartbeatPending.set(false);
             });
         }
@@ -218,10 +217,9 @@ public final class RemoteBrokerConnection implements AutoCloseable {
                 withChannel(number, channel -> channel.onMethod(method));
             } else if (method instanceof ConnectionMethod.Close close) {
                 ClientException reason = new ClientException(close.replyText());
-                transport.enqueueWrite(
-                        frameSocket -> frameSocket.write(FrameSocket.encodeMethod(0, new ConnectionMethod.CloseOk())));
+                transport.enqueueWrite(out -> out.write(FrameSocket.encodeMethod(0, new ConnectionMethod.CloseOk())));
                 channels.values().forEach(channel -> channel.terminate(reason));
-                transport.enqueueWrite(frameSocket -> terminate(close.replyText()));
+                transport.enqueueWrite(out -> terminate(close.replyText()));
             } else if (method instanceof ConnectionMethod.CloseOk) {
                 terminate("the connection is closed");
             } else if (method instanceof ConnectionMethod.Blocked || method instanceof ConnectionMethod.Unblocked) {
@@ -234,7 +232,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
         public void onHeader(int number, int classId, long bodySize, byte[] properties) {
             withChannel(number, channel -> {
                 channel.content().onHeader(bodySize, properties);
-                channelAwaitingAdmission = channel;
+                pendingChannel = channel;
             });
         }
 
@@ -270,7 +268,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     @Override
     public void close() {
         Method close = new ConnectionMethod.Close(ReplyCode.SUCCESS.code(), "OK", 0, 0);
-        transport.enqueueWrite(frameSocket -> frameSocket.write(FrameSocket.encodeMethod(0, close)));
+        transport.enqueueWrite(out -> out.write(FrameSocket.encodeMethod(0, close)));
         try {
             ClientChannel.await(closeReason, CLOSE_TIMEOUT);
         } catch (ClientException e) {

@@ -143,11 +143,11 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         fail(error);
     }
 
-    private void offerContent(@Nullable IncomingPublish incomingPublish) {
-        if (incomingPublish != null) {
+    private void offerContent(@Nullable IncomingPublish publish) {
+        if (publish != null) {
             commands.offer(
-                    immediatePublish == null ? incomingPublish : immediatePublish,
-                    incomingPublish.message().memoryBytes());
+                    immediatePublish == null ? publish : immediatePublish,
+                    publish.message().memoryBytes());
         }
     }
 
@@ -165,9 +165,9 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     public void run(Object command) {
         lastUsedMillis =
                 publisher.isInBatch() ? lastUsedMillis : context.clock().currentTimeMillis();
-        if (command instanceof IncomingPublish incomingPublish) {
+        if (command instanceof IncomingPublish publish) {
             currentMethodId = BasicMethod.Publish.ID;
-            publisher.publish(incomingPublish);
+            publisher.publish(publish);
         } else if (command == CLOSE_COMMAND) {
             shutDown(State.CLOSED);
             release();
@@ -198,11 +198,11 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         if (state != State.OPEN) {
             return;
         }
-        AmqpException errorWithMethod = error.classId() == 0 && currentMethodId != 0
+        AmqpException detailed = error.classId() == 0 && currentMethodId != 0
                 ? error.withMethod(currentMethodId >>> 16, currentMethodId & 0xffff)
                 : error;
-        if (errorWithMethod.scope() == AmqpException.Scope.CONNECTION) {
-            connection.fail(errorWithMethod);
+        if (detailed.scope() == AmqpException.Scope.CONNECTION) {
+            connection.fail(detailed);
             return;
         }
         shutDown(State.CLOSING);
@@ -211,10 +211,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
             return;
         }
         write(new ChannelMethod.Close(
-                errorWithMethod.code().code(),
-                errorWithMethod.replyText(),
-                errorWithMethod.classId(),
-                errorWithMethod.methodId()));
+                detailed.code().code(), detailed.replyText(), detailed.classId(), detailed.methodId()));
     }
 
     private void onClientClose() {
@@ -307,12 +304,12 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     }
 
     /** Closes the channel when a delivery has been unsettled for longer than the timeout. */
-    void checkTimeout(long defaultTimeoutMillis) {
-        BrokerException timeoutError =
-                isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultTimeoutMillis) : null;
-        if (timeoutError != null) {
+    void checkTimeout(long defaultMillis) {
+        BrokerException error =
+                isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultMillis) : null;
+        if (error != null) {
             currentMethodId = 0; // the error was not caused by a method of the client
-            onCommandFailed(timeoutError);
+            onCommandFailed(error);
         }
     }
 

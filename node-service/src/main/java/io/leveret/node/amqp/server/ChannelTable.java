@@ -25,24 +25,24 @@ final class ChannelTable {
     private final AmqpConnection connection;
     private final int maxChannel;
     /** Default timeout for queues that do not define their own; 0 for no limit. */
-    private final long settleTimeoutMillis;
+    private final long timeoutMillis;
 
     private final IntObjectHashMap<AmqpChannel> channels = new IntObjectHashMap<>();
 
     private @Nullable Cancellable timer;
-    private @Nullable Runnable allClosedCallback;
+    private @Nullable Runnable onAllClosed;
 
     ChannelTable(
             ConnectionRegistry registry,
             ConnectionContext context,
             AmqpConnection connection,
             int maxChannel,
-            long settleTimeoutMillis) {
+            long timeoutMillis) {
         this.registry = registry;
         this.context = context;
         this.connection = connection;
         this.maxChannel = maxChannel;
-        this.settleTimeoutMillis = settleTimeoutMillis;
+        this.timeoutMillis = timeoutMillis;
     }
 
     void onMethod(int number, Method method) {
@@ -81,14 +81,13 @@ final class ChannelTable {
     /** Schedules the timeout check. All channels share one timer, which runs only while a channel is open. */
     private void scheduleTimeouts() {
         if (timer == null && !channels.isEmpty()) {
-            timer = context.executor()
-                    .schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(settleTimeoutMillis));
+            timer = context.executor().schedule(this::checkTimeouts, ChannelTimeouts.checkIntervalNanos(timeoutMillis));
         }
     }
 
     private void checkTimeouts() {
         timer = null;
-        new ArrayList<>(channels.values()).forEach(channel -> channel.checkTimeout(settleTimeoutMillis));
+        new ArrayList<>(channels.values()).forEach(channel -> channel.checkTimeout(timeoutMillis));
         scheduleTimeouts();
     }
 
@@ -102,9 +101,9 @@ final class ChannelTable {
         if (removed != null) {
             removed.openChannel().release();
         }
-        Runnable callback = allClosedCallback;
+        Runnable callback = onAllClosed;
         if (callback != null && channels.isEmpty()) {
-            allClosedCallback = null;
+            onAllClosed = null;
             callback.run();
         }
     }
@@ -119,7 +118,7 @@ final class ChannelTable {
         if (snapshot.isEmpty()) {
             callback.run();
         } else {
-            allClosedCallback = callback;
+            onAllClosed = callback;
             snapshot.forEach(AmqpChannel::closeAfterPendingCommands);
         }
     }
@@ -130,7 +129,7 @@ final class ChannelTable {
             timer.cancel();
             timer = null;
         }
-        allClosedCallback = null;
+        onAllClosed = null;
         List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
         channels.clear();
         snapshot.forEach(channel -> {
@@ -155,7 +154,7 @@ final class ChannelTable {
 
     List<ChannelStatistics> statistics(InetSocketAddress peer) {
         return channels.values().stream()
-                .map(channel -> channel.statistics(peer, settleTimeoutMillis))
+                .map(channel -> channel.statistics(peer, timeoutMillis))
                 .toList();
     }
 }

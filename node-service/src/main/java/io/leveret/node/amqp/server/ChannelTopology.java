@@ -40,11 +40,11 @@ final class ChannelTopology {
         if (method.isPassive()) {
             channel.await(
                     context.vhost().declareExchangePassive(name),
-                    ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeclareOk()));
+                    ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.DeclareOk()));
             return;
         }
-        AccessRefusedException refusalIfNew =
-                context.permissionChecker().checkDeclareExchange(context.exchangeName(name), method.arguments());
+        AccessRefusedException refusal =
+                context.permissions().checkDeclareExchange(context.exchangeName(name), method.arguments());
         ExchangeDefinition definition = new ExchangeDefinition(
                 context.exchangeName(name),
                 method.type(),
@@ -53,36 +53,36 @@ final class ChannelTopology {
                 method.isInternal(),
                 method.arguments());
         channel.await(
-                context.vhost().declareExchange(definition, refusalIfNew),
-                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeclareOk()));
+                context.vhost().declareExchange(definition, refusal),
+                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.DeclareOk()));
     }
 
     void deleteExchange(ExchangeMethod.Delete method) {
         String name = stripLineBreaks(method.exchange());
-        context.permissionChecker().checkDeleteExchange(context.exchangeName(name));
+        context.permissions().checkDeleteExchange(context.exchangeName(name));
         channel.await(
                 context.vhost().deleteExchange(name, method.isIfUnused()),
-                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.DeleteOk()));
+                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.DeleteOk()));
     }
 
     void bindExchange(ExchangeMethod.Bind method) {
-        String destination = stripLineBreaks(method.destination());
+        String target = stripLineBreaks(method.destination());
         String source = stripLineBreaks(method.source());
-        context.permissionChecker()
-                .checkBind(context.exchangeName(destination), context.exchangeName(source), method.routingKey());
+        context.permissions()
+                .checkBind(context.exchangeName(target), context.exchangeName(source), method.routingKey());
         channel.await(
-                context.vhost().bindExchange(destination, source, method.routingKey(), method.arguments()),
-                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.BindOk()));
+                context.vhost().bindExchange(target, source, method.routingKey(), method.arguments()),
+                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.BindOk()));
     }
 
     void unbindExchange(ExchangeMethod.Unbind method) {
-        String destination = stripLineBreaks(method.destination());
+        String target = stripLineBreaks(method.destination());
         String source = stripLineBreaks(method.source());
-        context.permissionChecker()
-                .checkBind(context.exchangeName(destination), context.exchangeName(source), method.routingKey());
+        context.permissions()
+                .checkBind(context.exchangeName(target), context.exchangeName(source), method.routingKey());
         channel.await(
-                context.vhost().unbindExchange(destination, source, method.routingKey(), method.arguments()),
-                ignored -> replyUnlessNoWait(method.isNoWait(), new ExchangeMethod.UnbindOk()));
+                context.vhost().unbindExchange(target, source, method.routingKey(), method.arguments()),
+                ignored -> maybeReply(method.isNoWait(), new ExchangeMethod.UnbindOk()));
     }
 
     void declareQueue(QueueMethod.Declare method) {
@@ -124,7 +124,7 @@ final class ChannelTopology {
     private void sendDeclareOk(QueueMethod.Declare method, String name, QueueCounts counts) {
         channel.setLastDeclaredQueue(name);
         int ready = (int) Math.min(Integer.MAX_VALUE, counts.ready());
-        replyUnlessNoWait(method.isNoWait(), new QueueMethod.DeclareOk(name, ready, counts.consumers()));
+        maybeReply(method.isNoWait(), new QueueMethod.DeclareOk(name, ready, counts.consumers()));
     }
 
     void bindQueue(QueueMethod.Bind method) {
@@ -136,14 +136,14 @@ final class ChannelTopology {
                 exchange,
                 key,
                 method.arguments(),
-                () -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.BindOk()));
+                () -> maybeReply(method.isNoWait(), new QueueMethod.BindOk()));
     }
 
     void unbindQueue(QueueMethod.Unbind method) {
         String queue = channel.resolveQueue(method.queue());
         String exchange = stripLineBreaks(method.exchange());
         String key = bindingKey(method.queue(), queue, method.routingKey());
-        context.permissionChecker().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
+        context.permissions().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
         channel.await(
                 context.vhost().unbindQueue(queue, exchange, key, method.arguments(), context.owner()),
                 ignored -> channel.send(new QueueMethod.UnbindOk()));
@@ -156,10 +156,10 @@ final class ChannelTopology {
 
     void purgeQueue(QueueMethod.Purge method) {
         String queue = channel.resolveQueue(method.queue());
-        context.permissionChecker().checkReadQueue(context.queueName(queue));
+        context.permissions().checkReadQueue(context.queueName(queue));
         channel.await(
                 publisher.afterPublishes(() -> context.vhost().purge(queue, context.owner())),
-                count -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.PurgeOk(clampToInt(count))));
+                count -> maybeReply(method.isNoWait(), new QueueMethod.PurgeOk(clampToInt(count))));
     }
 
     void deleteQueue(QueueMethod.Delete method) {
@@ -168,10 +168,10 @@ final class ChannelTopology {
                 queue,
                 method.isIfUnused(),
                 method.isIfEmpty(),
-                count -> replyUnlessNoWait(method.isNoWait(), new QueueMethod.DeleteOk(clampToInt(count))));
+                count -> maybeReply(method.isNoWait(), new QueueMethod.DeleteOk(clampToInt(count))));
     }
 
-    private void replyUnlessNoWait(boolean isNoWait, Method method) {
+    private void maybeReply(boolean isNoWait, Method method) {
         if (!isNoWait) {
             channel.send(method);
         }

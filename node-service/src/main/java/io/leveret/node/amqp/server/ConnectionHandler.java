@@ -140,7 +140,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
                 if (channel == 0) {
                     handshake.onMethod(method);
                 } else {
-                    drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
+                    drop(Handshake.INCOMPLETE_REASON);
                 }
             }
             case CLOSING, CLIENT_CLOSED -> onMethodWhileClosing(channel, method);
@@ -222,7 +222,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
     @Override
     public void onHeader(int number, int classId, long bodySize, byte[] properties) {
         if (state == ConnectionState.HANDSHAKE) {
-            drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
+            drop(Handshake.INCOMPLETE_REASON);
         } else if (state == ConnectionState.RUNNING) {
             if (number == 0) {
                 throw FrameDecoder.unexpectedHeader(properties);
@@ -234,7 +234,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
     @Override
     public void onBody(int number, ByteBuf in, int start, int length) {
         if (state == ConnectionState.HANDSHAKE) {
-            drop(Handshake.INCOMPLETE_HANDSHAKE_REASON);
+            drop(Handshake.INCOMPLETE_REASON);
         } else if (state == ConnectionState.RUNNING) {
             if (number == 0) {
                 throw FrameDecoder.unexpectedBody(in.slice(start, length));
@@ -274,7 +274,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
     }
 
     @Override
-    public void refuse(ClientLogin.RejectionReason kind, String reason) {
+    public void refuse(ClientLogin.Rejection kind, String reason) {
         refuse(handshake.toError(kind, reason));
     }
 
@@ -323,7 +323,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
                 log.warn("connection {} failed: {}", name(), error.replyText());
                 close(error);
             }
-            case HANDSHAKE -> drop(Handshake.INCOMPLETE_HANDSHAKE_REASON + " (" + error.replyText() + ")");
+            case HANDSHAKE -> drop(Handshake.INCOMPLETE_REASON + " (" + error.replyText() + ")");
             default -> {
                 // the connection is already closing
             }
@@ -429,7 +429,7 @@ final class ConnectionHandler extends ClientConnection implements FrameSink, Han
 
     @Override
     protected ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
-        return handshake.negotiatedParameters();
+        return handshake.negotiated();
     }
 
     @Override

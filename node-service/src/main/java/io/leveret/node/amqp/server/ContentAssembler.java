@@ -30,8 +30,8 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     private final int maxBodyBytes;
     private final IncomingBodies bodies;
-    private final Consumer<AmqpException> errorHandler;
-    private final Predicate<Message> isDestinationStalled;
+    private final Consumer<AmqpException> onError;
+    private final Predicate<Message> stallCheck;
     private final PropertyIndex index = new PropertyIndex();
 
     private BasicMethod.@Nullable Publish method;
@@ -44,16 +44,13 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     private int expectedBytes;
     private int receivedBytes;
 
-    /** @param errorHandler receives the error when there is no memory for a body, or the body times out */
+    /** @param onError receives the error when there is no memory for a body, or the body times out */
     ContentAssembler(
-            int maxBodyBytes,
-            IncomingBodies bodies,
-            Consumer<AmqpException> errorHandler,
-            Predicate<Message> isDestinationStalled) {
-        this.isDestinationStalled = isDestinationStalled;
+            int maxBodyBytes, IncomingBodies bodies, Consumer<AmqpException> onError, Predicate<Message> stallCheck) {
+        this.stallCheck = stallCheck;
         this.maxBodyBytes = maxBodyBytes;
         this.bodies = bodies;
-        this.errorHandler = errorHandler;
+        this.onError = onError;
     }
 
     void start(BasicMethod.Publish publish) {
@@ -119,13 +116,12 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
     @Override
     public boolean isDestinationStalled() {
         BasicMethod.Publish publish = Objects.requireNonNull(method, "no publish is being assembled");
-        return isDestinationStalled.test(
-                new Message(publish.exchange(), publish.routingKey(), header, EMPTY, isPersistent));
+        return stallCheck.test(new Message(publish.exchange(), publish.routingKey(), header, EMPTY, isPersistent));
     }
 
     @Override
     public void onBodyTimedOut(String reason) {
-        errorHandler.accept(
+        onError.accept(
                 AmqpException.channel(ReplyCode.PRECONDITION_FAILED, reason).withMethod(BasicMethod.CLASS_ID, 40));
     }
 
@@ -138,7 +134,7 @@ final class ContentAssembler implements IncomingBodies.BodyListener {
 
     @Override
     public void onBodyRefused() {
-        errorHandler.accept(AmqpException.channel(
+        onError.accept(AmqpException.channel(
                         ReplyCode.CONTENT_TOO_LARGE,
                         "not enough memory for a message body of " + expectedBytes
                                 + " bytes at present, try again later")

@@ -23,15 +23,15 @@ record Credentials(String user, byte[] password) {
         if (response.length == 0 || response[0] != 0) {
             return null;
         }
-        int separatorIndex = 1;
-        while (separatorIndex < response.length && response[separatorIndex] != 0) {
-            separatorIndex++;
+        int separator = 1;
+        while (separator < response.length && response[separator] != 0) {
+            separator++;
         }
-        if (separatorIndex == response.length) {
+        if (separator == response.length) {
             return null;
         }
-        String user = new String(response, 1, separatorIndex - 1, StandardCharsets.UTF_8);
-        return new Credentials(user, Arrays.copyOfRange(response, separatorIndex + 1, response.length));
+        String user = new String(response, 1, separator - 1, StandardCharsets.UTF_8);
+        return new Credentials(user, Arrays.copyOfRange(response, separator + 1, response.length));
     }
 
     /** Parses an AMQPLAIN response, which is a field table with LOGIN and PASSWORD but no length prefix. */

@@ -44,9 +44,8 @@ final class FrameOutput {
         writeContent(channel, message);
     }
 
-    void writeDelivery(
-            DeliverTemplate template, int channel, long deliveryTag, boolean isRedelivered, Message message) {
-        template.write(out.openBuffer(message.memoryBytes()), deliveryTag, isRedelivered, message);
+    void writeDelivery(DeliverTemplate template, int channel, long tag, boolean isRedelivered, Message message) {
+        template.write(out.openBuffer(message.memoryBytes()), tag, isRedelivered, message);
         writeContent(channel, message);
     }
 

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Handshake {
 
-    static final String INCOMPLETE_HANDSHAKE_REASON = "did not complete the AMQP handshake";
+    static final String INCOMPLETE_REASON = "did not complete the AMQP handshake";
 
-    private static final String AUTH_FAILURE_CLOSE_CAPABILITY = "authentication_failure_close";
+    private static final String AUTH_FAILURE_CLOSE = "authentication_failure_close";
     private static final String EXTERNAL = "EXTERNAL";
     private static final int MIN_FRAME_BYTES = 4096;
 
@@ -37,8 +37,8 @@ final class Handshake {
     private Step step = Step.START_OK;
     private String mechanism = "";
     private Map<String, @Nullable Object> clientProperties = Map.of();
-    private int maxChannel;
-    private int maxFrameBytes;
+    private int channelMax;
+    private int frameMax;
     private int heartbeatSeconds;
 
     @Nullable
@@ -84,8 +84,8 @@ final class Handshake {
 
     void start() {
         String mechanisms = Stream.of("PLAIN", "AMQPLAIN", EXTERNAL)
-                .filter(each -> config.mechanisms().contains(each))
-                .filter(each -> !each.equals(EXTERNAL) || !certificateUser().isEmpty())
+                .filter(name -> config.mechanisms().contains(name))
+                .filter(name -> !name.equals(EXTERNAL) || !certificateUser().isEmpty())
                 .collect(Collectors.joining(" "));
         host.send(new ConnectionMethod.Start(
                 0,
@@ -103,7 +103,7 @@ final class Handshake {
         } else if (step == Step.OPEN && method instanceof ConnectionMethod.Open open) {
             open(open.virtualHost());
         } else {
-            host.drop(INCOMPLETE_HANDSHAKE_REASON);
+            host.drop(INCOMPLETE_REASON);
         }
     }
 
@@ -118,7 +118,7 @@ final class Handshake {
         boolean isOffered = config.mechanisms().contains(mechanism);
         if (isOffered && mechanism.equals(EXTERNAL) && host.endpoints().tls() != null) {
             String user = certificateUser();
-            clientLogin.logIn(mechanism, user, null, authenticated -> onLoginResult(user, authenticated));
+            clientLogin.logIn(mechanism, user, null, result -> onLoginResult(user, result));
         } else {
             Credentials credentials = isOffered ? Credentials.read(mechanism, startOk.response()) : null;
             if (credentials == null) {
@@ -131,8 +131,7 @@ final class Handshake {
                 return;
             }
             String user = credentials.user();
-            clientLogin.logIn(
-                    mechanism, user, credentials.password(), authenticated -> onLoginResult(user, authenticated));
+            clientLogin.logIn(mechanism, user, credentials.password(), result -> onLoginResult(user, result));
         }
     }
 
@@ -148,7 +147,7 @@ final class Handshake {
         host.refuseLogin(
                 user,
                 reason,
-                !hasCapability(AUTH_FAILURE_CLOSE_CAPABILITY)
+                !hasCapability(AUTH_FAILURE_CLOSE)
                         ? null
                         : AmqpException.connection(
                                 ReplyCode.ACCESS_REFUSED,
@@ -165,11 +164,11 @@ final class Handshake {
                     + ", which is outside the server's limits");
             return;
         }
-        maxChannel = tuneOk.channelMax();
-        maxFrameBytes = tuneOk.frameMax();
+        channelMax = tuneOk.channelMax();
+        frameMax = tuneOk.frameMax();
         heartbeatSeconds = tuneOk.heartbeat();
         step = Step.OPEN;
-        host.onTuned(maxFrameBytes, heartbeatSeconds);
+        host.onTuned(frameMax, heartbeatSeconds);
     }
 
     private void open(String vhostName) {
@@ -179,7 +178,7 @@ final class Handshake {
     }
 
     /** Returns the error with which a client is refused at the current step. */
-    AmqpException toError(ClientLogin.RejectionReason kind, String reason) {
+    AmqpException toError(ClientLogin.Rejection kind, String reason) {
         ReplyCode code = switch (kind) {
             case NODE_CLOSED -> ReplyCode.CONNECTION_FORCED;
             case OVERLOADED -> ReplyCode.RESOURCE_ERROR;
@@ -192,8 +191,7 @@ final class Handshake {
 
     /** Returns whether the client has announced the given capability. */
     boolean hasCapability(String name) {
-        return clientProperties.get("capabilities") instanceof Map<?, ?> capabilities
-                && Boolean.TRUE.equals(capabilities.get(name));
+        return clientProperties.get("capabilities") instanceof Map<?, ?> map && Boolean.TRUE.equals(map.get(name));
     }
 
     /**
@@ -206,8 +204,8 @@ final class Handshake {
         return "py-amqp".equals(clientProperties.get("product"));
     }
 
-    ConnectionStatistics.NegotiatedParameters negotiatedParameters() {
+    ConnectionStatistics.NegotiatedParameters negotiated() {
         return new ConnectionStatistics.NegotiatedParameters(
-                mechanism, clientProperties, maxChannel, maxFrameBytes, heartbeatSeconds);
+                mechanism, clientProperties, channelMax, frameMax, heartbeatSeconds);
     }
 }

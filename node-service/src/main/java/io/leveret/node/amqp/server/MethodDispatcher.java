@@ -125,10 +125,10 @@ record MethodDispatcher(
                         method.isNoAck(),
                         method.isExclusive(),
                         method.arguments()),
-                tag -> replyUnlessNoWait(method.isNoWait(), new BasicMethod.ConsumeOk(tag)));
+                tag -> maybeReply(method.isNoWait(), new BasicMethod.ConsumeOk(tag)));
     }
 
-    private void replyUnlessNoWait(boolean isNoWait, Method reply) {
+    private void maybeReply(boolean isNoWait, Method reply) {
         if (!isNoWait) {
             channel.send(reply);
         }
@@ -136,7 +136,7 @@ record MethodDispatcher(
 
     private void handleCancel(BasicMethod.Cancel method) {
         String tag = method.consumerTag();
-        consumers.cancel(tag, () -> replyUnlessNoWait(method.isNoWait(), new BasicMethod.CancelOk(tag)));
+        consumers.cancel(tag, () -> maybeReply(method.isNoWait(), new BasicMethod.CancelOk(tag)));
     }
 
     private void handleGet(BasicMethod.Get method) {
@@ -184,7 +184,7 @@ record MethodDispatcher(
 
     private void handleConfirmSelect(ConfirmMethod.Select method) {
         publisher.enableConfirms();
-        replyUnlessNoWait(method.isNoWait(), new ConfirmMethod.SelectOk());
+        maybeReply(method.isNoWait(), new ConfirmMethod.SelectOk());
     }
 
     private void handleRollback() {

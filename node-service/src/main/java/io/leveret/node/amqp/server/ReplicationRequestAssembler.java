@@ -26,8 +26,8 @@ final class ReplicationRequestAssembler {
     }
 
     void onFragment(ReplicationMethod fragment) {
-        context.permissionChecker().checkVhostAccess(context.vhost().name());
-        context.permissionChecker().checkAdministrator("replication");
+        context.permissions().checkVhostAccess(context.vhost().name());
+        context.permissions().checkAdministrator("replication");
         ReplicationRequestHandler handler = connection.markAsReplicationLink();
         ByteArrayOutputStream buffer = partialRequest == null ? new ByteArrayOutputStream() : partialRequest;
         partialRequest = null;

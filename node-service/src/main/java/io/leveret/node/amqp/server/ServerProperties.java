@@ -23,7 +23,7 @@ final class ServerProperties {
 
     static Map<String, @Nullable Object> of(AmqpServerConfig config, String clusterName) {
         Map<String, @Nullable Object> capabilities = new LinkedHashMap<>();
-        CAPABILITIES.forEach(each -> capabilities.put(each, true));
+        CAPABILITIES.forEach(name -> capabilities.put(name, true));
         Map<String, @Nullable Object> properties = new LinkedHashMap<>();
         properties.put("capabilities", capabilities);
         properties.put("cluster_name", clusterName);

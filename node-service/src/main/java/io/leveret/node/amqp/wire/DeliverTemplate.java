@@ -28,15 +28,15 @@ public final class DeliverTemplate {
             routingKey = message.routingKey();
             frame = encode();
         }
-        int tagOffset = FrameType.FRAME_HEADER_BYTES + Integer.BYTES + 1 + consumerTag.length;
+        int tagOffset = FrameType.HEADER_BYTES + Integer.BYTES + 1 + consumerTag.length;
         frame.putLong(tagOffset, deliveryTag).put(tagOffset + Long.BYTES, (byte) (isRedelivered ? 1 : 0));
         out.writeBytes(frame.array(), frame.arrayOffset(), frame.capacity());
     }
 
     private ByteBuffer encode() {
         byte[] exchangeBytes = exchange.getBytes(StandardCharsets.UTF_8);
-        byte[] routingKeyBytes = routingKey.getBytes(StandardCharsets.UTF_8);
-        int payloadSize = Integer.BYTES
+        byte[] keyBytes = routingKey.getBytes(StandardCharsets.UTF_8);
+        int size = Integer.BYTES
                 + 1
                 + consumerTag.length
                 + Long.BYTES
@@ -44,17 +44,17 @@ public final class DeliverTemplate {
                 + 1
                 + exchangeBytes.length
                 + 1
-                + routingKeyBytes.length;
-        ByteBuffer bytes = ByteBuffer.allocate(FrameType.OVERHEAD_BYTES + payloadSize);
-        bytes.put((byte) FrameType.METHOD)
+                + keyBytes.length;
+        ByteBuffer buf = ByteBuffer.allocate(FrameType.OVERHEAD_BYTES + size);
+        buf.put((byte) FrameType.METHOD)
                 .putShort((short) channel)
-                .putInt(payloadSize)
+                .putInt(size)
                 .putInt(MethodRegistry.id(BasicMethod.Deliver.class));
-        bytes.put((byte) consumerTag.length).put(consumerTag).putLong(0).put((byte) 0);
-        bytes.put((byte) exchangeBytes.length)
+        buf.put((byte) consumerTag.length).put(consumerTag).putLong(0).put((byte) 0);
+        buf.put((byte) exchangeBytes.length)
                 .put(exchangeBytes)
-                .put((byte) routingKeyBytes.length)
-                .put(routingKeyBytes);
-        return bytes.put((byte) FrameType.END);
+                .put((byte) keyBytes.length)
+                .put(keyBytes);
+        return buf.put((byte) FrameType.END);
     }
 }

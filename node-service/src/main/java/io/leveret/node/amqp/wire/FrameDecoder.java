@@ -71,7 +71,7 @@ public final class FrameDecoder {
      */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();
-        if (readable < FrameType.FRAME_HEADER_BYTES) {
+        if (readable < FrameType.HEADER_BYTES) {
             return false;
         }
         int offset = in.readerIndex();
@@ -89,7 +89,7 @@ public final class FrameDecoder {
             return false;
         }
         int channel = firstWord >>> 8 & 0xffff;
-        int start = offset + FrameType.FRAME_HEADER_BYTES;
+        int start = offset + FrameType.HEADER_BYTES;
         int end = start + (int) size;
         in.readerIndex(end + 1);
         frameCount++;
@@ -141,8 +141,8 @@ public final class FrameDecoder {
                 throw MethodReader.TruncatedException.INSTANCE;
             }
         } catch (MethodReader.TruncatedException e) {
-            String octets = ErlangBinaryFormatter.formatAsNumbers(in.slice(start + 4, end - start - 4));
-            throw AmqpException.connection(ReplyCode.FRAME_ERROR, "cannot decode " + octets)
+            String args = ErlangBinaryFormatter.formatAsNumbers(in.slice(start + 4, end - start - 4));
+            throw AmqpException.connection(ReplyCode.FRAME_ERROR, "cannot decode " + args)
                     .withMethod(classId, methodId);
         } catch (AmqpException e) {
             throw e.code() == ReplyCode.SYNTAX_ERROR ? e.withMethod(classId, methodId) : e;

@@ -58,7 +58,7 @@ public final class FrameEncoder {
     }
 
     private static void endFrame(ByteBuf out, int frameStart) {
-        out.setInt(frameStart + 3, out.writerIndex() - frameStart - FrameType.FRAME_HEADER_BYTES);
+        out.setInt(frameStart + 3, out.writerIndex() - frameStart - FrameType.HEADER_BYTES);
         out.writeByte(FrameType.END);
     }
 }

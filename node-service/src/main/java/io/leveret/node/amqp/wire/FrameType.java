@@ -8,7 +8,7 @@ final class FrameType {
     static final int HEARTBEAT = 8;
     static final int END = 0xce;
     /** Size of the frame header: type, channel and payload size. */
-    static final int FRAME_HEADER_BYTES = 7;
+    static final int HEADER_BYTES = 7;
     /** Size of the frame header plus the frame-end octet. */
     static final int OVERHEAD_BYTES = 8;
 

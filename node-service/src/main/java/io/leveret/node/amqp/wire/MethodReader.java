@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the arguments of a method from a buffer. Each connection has one reader, which it uses for all methods. */
 final class MethodReader {
-    private final ShortStringCache nameCache = new ShortStringCache();
+    private final ShortStringCache cache = new ShortStringCache();
     private final byte[] scratch = new byte[FieldWriter.MAX_SHORT_STRING_BYTES];
     private ByteBuf in;
     private int end;
@@ -107,7 +107,7 @@ final class MethodReader {
             return decodeUtf8(length);
         }
         return useCache
-                ? nameCache.decodeAscii(scratch, length, hash)
+                ? cache.decodeAscii(scratch, length, hash)
                 : new String(scratch, 0, length, StandardCharsets.ISO_8859_1);
     }
 

@@ -20,7 +20,7 @@ import java.util.Set;
  * @param maxHops the maximum number of hops for a binding that originates in this cluster
  */
 record BindingPropagator(String cluster, ExchangeName exchange, String suffix, int maxHops) {
-    private static final String BOUND_FROM_ARGUMENT = "x-bound-from";
+    private static final String BOUND_FROM = "x-bound-from";
     private static final String HOPS = "hops";
 
     Set<UpstreamBinding> upstreamBindings(Collection<BindingDefinition> bindings) {
@@ -28,14 +28,14 @@ record BindingPropagator(String cluster, ExchangeName exchange, String suffix, i
         for (BindingDefinition binding : bindings) {
             List<Object> path = new ArrayList<>();
             int hops = maxHops;
-            if (binding.arguments().get(BOUND_FROM_ARGUMENT) instanceof List<?> earlierHops && !earlierHops.isEmpty()) {
+            if (binding.arguments().get(BOUND_FROM) instanceof List<?> earlierHops && !earlierHops.isEmpty()) {
                 path.addAll(earlierHops);
                 hops = Math.min(maxHops, remainingHops(earlierHops.get(0)) - 1);
             }
             if (hops > 0) {
                 path.add(0, hopEntry(hops));
                 Map<String, Object> arguments = new HashMap<>(binding.arguments());
-                arguments.put(BOUND_FROM_ARGUMENT, path);
+                arguments.put(BOUND_FROM, path);
                 upstreamBindings.add(new UpstreamBinding(binding.bindingKey(), Map.copyOf(arguments)));
             }
         }

@@ -135,7 +135,7 @@ public sealed interface FederationLink extends BridgePlan {
     record QueueLink(VhostName vhost, String name, Upstream upstream, boolean isDurable, boolean isAutoDelete)
             implements FederationLink {
         /** A low consumer priority, so that the upstream's own consumers are served first. */
-        private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
+        private static final Map<String, Object> LOW_PRIORITY = Map.of("x-priority", -1);
 
         /** Returns the name of the queue at the upstream. */
         String remoteName() {
@@ -152,12 +152,7 @@ public sealed interface FederationLink extends BridgePlan {
         public SourceSettings source() {
             SourceSpec queue = new SourceSpec.Queue(remoteName(), isDurable, isAutoDelete, Map.of());
             return new SourceSettings(
-                    upstream.addresses(),
-                    queue,
-                    LOW_PRIORITY_ARGUMENTS,
-                    upstream.prefetch(),
-                    SourceSettings.UNLIMITED,
-                    true);
+                    upstream.addresses(), queue, LOW_PRIORITY, upstream.prefetch(), SourceSettings.UNLIMITED, true);
         }
 
         @Override

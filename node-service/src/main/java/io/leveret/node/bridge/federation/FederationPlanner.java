@@ -44,10 +44,10 @@ public final class FederationPlanner implements Planner {
     /** Changes to exchanges, queues and bindings are frequent, and only matter if there are upstreams. */
     @Override
     public boolean isAffectedBy(ClusterDelta delta) {
-        DefinitionsDelta definitions = delta.definitions();
-        return !definitions.policies().isEmpty()
+        DefinitionsDelta changes = delta.definitions();
+        return !changes.policies().isEmpty()
                 || (hasUpstreams
-                        && (!definitions.equals(DefinitionsDelta.NONE)
+                        && (!changes.equals(DefinitionsDelta.NONE)
                                 || !delta.placements().isEmpty()));
     }
 
@@ -62,17 +62,14 @@ public final class FederationPlanner implements Planner {
             Upstreams upstreams = new Upstreams(image, vhost, plans);
             if (!upstreams.byName.isEmpty()) {
                 foundUpstreams = true;
-                image.exchanges(vhost)
-                        .values()
-                        .forEach(exchange -> planExchangeLinks(image, exchange, upstreams, plans));
-                image.queues(vhost).values().forEach(queue -> planQueueLinks(image, queue, upstreams, plans));
+                image.exchanges(vhost).values().forEach(exchange -> planExchange(image, exchange, upstreams, plans));
+                image.queues(vhost).values().forEach(queue -> planQueue(image, queue, upstreams, plans));
             }
         }
         hasUpstreams = foundUpstreams;
     }
 
-    private void planExchangeLinks(
-            DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Plans plans) {
+    private void planExchange(DefinitionsImage image, ExchangeDefinition exchange, Upstreams upstreams, Plans plans) {
         String name = exchange.name().value();
         if (name.isEmpty() || exchange.isInternal()) {
             return;
@@ -88,7 +85,7 @@ public final class FederationPlanner implements Planner {
                 }));
     }
 
-    private void planQueueLinks(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans plans) {
+    private void planQueue(DefinitionsImage image, QueueDefinition queue, Upstreams upstreams, Plans plans) {
         // An exclusive queue has no counterpart of the same name at the upstream.
         if (queue.isExclusive() || queue.arguments().containsKey(PURPOSE_ARGUMENT)) {
             return;
@@ -120,7 +117,7 @@ public final class FederationPlanner implements Planner {
     }
 
     /** An upstream that a policy refers to, with the overrides from its upstream set. */
-    private record UpstreamReference(
+    private record UpstreamRef(
             String upstream, Map<?, ?> overrides, @Nullable Creator setCreator) {}
 
     /** The upstreams of one vhost. */
@@ -134,82 +131,80 @@ public final class FederationPlanner implements Planner {
             this.plans = plans;
             this.image = image;
             this.vhost = vhost;
-            for (ParameterDefinition parameter : image.parameters(vhost)) {
-                if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
-                    byName.put(parameter.name(), parameter);
+            for (ParameterDefinition param : image.parameters(vhost)) {
+                if (param.component().equals(UpstreamReader.UPSTREAM)) {
+                    byName.put(param.name(), param);
                 }
             }
         }
 
         /** Creates a link for each upstream that a policy refers to. A failure of one does not affect the others. */
-        void planLinks(Plans.Subject subject, EffectivePolicy policy, Consumer<Upstream> linkPlanner)
+        void planLinks(Plans.Subject subject, EffectivePolicy policy, Consumer<Upstream> action)
                 throws BridgeException {
-            for (UpstreamReference reference : referencedUpstreams(policy)) {
-                String name = reference.upstream();
-                ParameterDefinition parameter = byName.get(name);
-                if (parameter != null) {
+            for (UpstreamRef ref : referencedUpstreams(policy)) {
+                String name = ref.upstream();
+                ParameterDefinition param = byName.get(name);
+                if (param != null) {
                     Plans.Subject linkSubject = new Plans.Subject(
                             subject.task() + name + '\0', subject.kind(), subject.vhost(), subject.name(), name);
-                    plans.tryPlan(linkSubject, () -> linkPlanner.accept(read(parameter, reference)));
+                    plans.tryPlan(linkSubject, () -> action.accept(read(param, ref)));
                 }
             }
         }
 
-        private Upstream read(ParameterDefinition parameter, UpstreamReference reference) throws BridgeException {
-            Creator creator = parameter.creator();
-            boolean overridesSource = reference.overrides().containsKey("exchange")
-                    || reference.overrides().containsKey("queue");
+        private Upstream read(ParameterDefinition param, UpstreamRef ref) throws BridgeException {
+            Creator creator = param.creator();
+            boolean overridesSource =
+                    ref.overrides().containsKey("exchange") || ref.overrides().containsKey("queue");
             // As in RabbitMQ, an administrator can federate a vhost without having permissions in it.
             Creator targetUser =
                     creator == null || image.hasTag(creator, UserDefinition.ADMINISTRATOR) ? null : creator;
             Upstream upstream = UpstreamReader.read(
-                    parameter,
-                    reference.overrides(),
-                    new Upstream.LinkUsers(creator, overridesSource ? reference.setCreator() : null, targetUser));
+                    param,
+                    ref.overrides(),
+                    new Upstream.LinkUsers(creator, overridesSource ? ref.setCreator() : null, targetUser));
             if (upstream == null) {
-                throw new BridgeException("invalid upstream: " + String.join("; ", UpstreamReader.validate(parameter)));
+                throw new BridgeException("invalid upstream: " + String.join("; ", UpstreamReader.validate(param)));
             }
             return upstream;
         }
 
-        private List<UpstreamReference> referencedUpstreams(EffectivePolicy policy) throws BridgeException {
+        private List<UpstreamRef> referencedUpstreams(EffectivePolicy policy) throws BridgeException {
             String upstreamName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM);
             String setName = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_SET);
             String pattern = policy.stringValue(PolicyKeys.FEDERATION_UPSTREAM_PATTERN);
             if (upstreamName != null) {
-                return toReferences(Stream.of(upstreamName));
+                return toRefs(Stream.of(upstreamName));
             } else if (setName != null) {
-                return setMembers(setName);
+                return membersOf(setName);
             } else if (pattern == null) {
                 return List.of();
             }
             try {
-                return toReferences(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
+                return toRefs(byName.keySet().stream().filter(BoundedPattern.compile(pattern)::isIn));
             } catch (IllegalArgumentException e) {
                 throw new BridgeException("the " + PolicyKeys.FEDERATION_UPSTREAM_PATTERN + " of policy '"
                         + policy.policy() + "' is an invalid or too complex regular expression");
             }
         }
 
-        private List<UpstreamReference> setMembers(String setName) throws BridgeException {
-            ParameterDefinition setParameter = image.parameter(vhost, UpstreamReader.SET, setName);
-            if (setParameter == null || !(setParameter.value() instanceof List<?> setEntries)) {
-                return setName.equals(ALL_UPSTREAMS_SET) ? toReferences(byName.keySet().stream()) : List.of();
+        private List<UpstreamRef> membersOf(String setName) throws BridgeException {
+            ParameterDefinition set = image.parameter(vhost, UpstreamReader.SET, setName);
+            if (set == null || !(set.value() instanceof List<?> entries)) {
+                return setName.equals(ALL_UPSTREAMS_SET) ? toRefs(byName.keySet().stream()) : List.of();
             }
-            List<UpstreamReference> references = new ArrayList<>();
-            for (Object each : setEntries) {
-                if (!(each instanceof Map<?, ?> entry)) {
+            List<UpstreamRef> refs = new ArrayList<>();
+            for (Object item : entries) {
+                if (!(item instanceof Map<?, ?> entry)) {
                     throw new BridgeException("the upstream set '" + setName + "' has an entry that is not an object");
                 }
-                references.add(new UpstreamReference(
-                        String.valueOf(entry.get(UpstreamReader.UPSTREAM_KEY)), entry, setParameter.creator()));
+                refs.add(new UpstreamRef(String.valueOf(entry.get(UpstreamReader.UPSTREAM_KEY)), entry, set.creator()));
             }
-            return references;
+            return refs;
         }
 
-        private static List<UpstreamReference> toReferences(Stream<String> names) {
-            return names.map(name -> new UpstreamReference(name, Map.of(), null))
-                    .toList();
+        private static List<UpstreamRef> toRefs(Stream<String> names) {
+            return names.map(name -> new UpstreamRef(name, Map.of(), null)).toList();
         }
     }
 }

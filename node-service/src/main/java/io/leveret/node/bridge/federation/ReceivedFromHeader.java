@@ -32,12 +32,12 @@ final class ReceivedFromHeader {
 
     /** Returns the message's encoded properties, with the given entry prepended to the header. */
     static byte[] prependEntry(
-            Message message, Map<String, Object> entry, Map<String, Object> extraHeaders, boolean keepsUserId) {
+            Message message, Map<String, Object> entry, Map<String, Object> extra, boolean keepsUserId) {
         MessageProperties original = MessageProperties.of(message);
         List<Object> path = new ArrayList<>();
         path.add(entry);
         path.addAll(original.headerElements(HEADER_NAME));
-        Map<String, Object> headers = new HashMap<>(extraHeaders);
+        Map<String, Object> headers = new HashMap<>(extra);
         headers.put(HEADER_NAME, path);
         MessagePropertiesBuilder properties = original.toBuilder().changeHeaders(Set.of(), headers);
         if (!keepsUserId) {

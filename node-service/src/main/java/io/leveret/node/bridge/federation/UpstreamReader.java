@@ -28,24 +28,24 @@ public final class UpstreamReader {
     private static final int MAX_PREFETCH = 65_535;
     private static final int DEFAULT_RECONNECT_SECONDS = 5;
 
-    private record KeyRule(String expected, Predicate<Object> isValid) {}
+    private record Rule(String expected, Predicate<Object> isValid) {}
 
-    private static final KeyRule NUMBER = new KeyRule(
+    private static final Rule NUMBER = new Rule(
             "a number from 0",
             value -> value instanceof Number number
                     && number.longValue() >= 0
                     && number.longValue() <= Integer.MAX_VALUE);
-    private static final KeyRule TEXT = new KeyRule("a string", String.class::isInstance);
-    private static final KeyRule SHORT_TEXT =
-            new KeyRule("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
-    private static final KeyRule FLAG = new KeyRule("true or false", Boolean.class::isInstance);
+    private static final Rule TEXT = new Rule("a string", String.class::isInstance);
+    private static final Rule SHORT_TEXT =
+            new Rule("a string of up to 255 bytes", value -> value instanceof String text && ShortString.fits(text));
+    private static final Rule FLAG = new Rule("true or false", Boolean.class::isInstance);
 
-    private static final Map<String, KeyRule> KEY_RULES = Map.ofEntries(
+    private static final Map<String, Rule> RULES = Map.ofEntries(
             Map.entry("prefetch-count", NUMBER),
             Map.entry("reconnect-delay", NUMBER),
             Map.entry("max-hops", NUMBER),
-            Map.entry("expires", new KeyRule("a number of milliseconds", Number.class::isInstance)),
-            Map.entry("message-ttl", new KeyRule("a number of milliseconds", Number.class::isInstance)),
+            Map.entry("expires", new Rule("a number of milliseconds", Number.class::isInstance)),
+            Map.entry("message-ttl", new Rule("a number of milliseconds", Number.class::isInstance)),
             Map.entry("exchange", SHORT_TEXT),
             Map.entry("queue", SHORT_TEXT),
             Map.entry("consumer-tag", SHORT_TEXT),
@@ -60,30 +60,30 @@ public final class UpstreamReader {
 
     private UpstreamReader() {}
 
-    private static KeyRule oneOf(String... allowedValues) {
-        return new KeyRule("one of " + String.join(", ", allowedValues), List.of(allowedValues)::contains);
+    private static Rule oneOf(String... allowed) {
+        return new Rule("one of " + String.join(", ", allowed), List.of(allowed)::contains);
     }
 
     /** Validates an upstream or upstream set. Returns one message per error, or an empty list if it is valid. */
-    public static List<String> validate(ParameterDefinition parameter) {
+    public static List<String> validate(ParameterDefinition param) {
         List<String> errors = new ArrayList<>();
-        if (parameter.component().equals(UPSTREAM)) {
-            Map<?, ?> value = requireObject(parameter.value(), parameter.name(), errors);
+        if (param.component().equals(UPSTREAM)) {
+            Map<?, ?> value = requireObject(param.value(), param.name(), errors);
             if (value.containsKey(URI_KEY)) {
                 addresses(value.get(URI_KEY), errors);
             } else {
-                errors.add("Key \"uri\" not found in " + parameter.name());
+                errors.add("Key \"uri\" not found in " + param.name());
             }
-            validateKeys(value, URI_KEY, parameter.name(), errors);
-        } else if (parameter.value() instanceof List<?> entries) {
-            for (Object each : entries) {
-                Map<?, ?> value = requireObject(each, parameter.name(), errors);
+            validateKeys(value, URI_KEY, param.name(), errors);
+        } else if (param.value() instanceof List<?> entries) {
+            for (Object entry : entries) {
+                Map<?, ?> value = requireObject(entry, param.name(), errors);
                 if (!(value.get(UPSTREAM_KEY) instanceof String)) {
-                    errors.add("Key \"upstream\" not found in " + parameter.name());
+                    errors.add("Key \"upstream\" not found in " + param.name());
                 }
-                validateKeys(value, UPSTREAM_KEY, parameter.name(), errors);
+                validateKeys(value, UPSTREAM_KEY, param.name(), errors);
             }
-        } else if (!(parameter.value() instanceof Map<?, ?> empty) || !empty.isEmpty()) {
+        } else if (!(param.value() instanceof Map<?, ?> empty) || !empty.isEmpty()) {
             // An empty object is accepted, because some languages serialize an empty list that way.
             errors.add("the value of an upstream set must be a list");
         }
@@ -108,7 +108,7 @@ public final class UpstreamReader {
 
     private static void validateKeys(Map<?, ?> value, String mandatoryKey, String name, List<String> errors) {
         new TreeMap<>(value).forEach((key, actual) -> {
-            KeyRule rule = KEY_RULES.get(String.valueOf(key));
+            Rule rule = RULES.get(String.valueOf(key));
             if (rule != null && (actual == null || !rule.isValid().test(actual))) {
                 errors.add(key + " should be " + rule.expected() + ", actually was " + actual);
             } else if (rule == null && !key.equals(mandatoryKey)) {
@@ -127,9 +127,9 @@ public final class UpstreamReader {
     private static List<BrokerAddress> addresses(@Nullable Object actual, List<String> errors) {
         List<?> uris = actual instanceof List<?> list ? list : List.of(String.valueOf(actual));
         List<BrokerAddress> addresses = new ArrayList<>();
-        for (Object each : uris) {
+        for (Object uri : uris) {
             try {
-                addresses.add(BrokerAddress.parse(String.valueOf(each)));
+                addresses.add(BrokerAddress.parse(String.valueOf(uri)));
             } catch (InvalidAddressException | IllegalArgumentException e) {
                 errors.add(URI_KEY + " " + e.getMessage());
             }
@@ -146,11 +146,11 @@ public final class UpstreamReader {
      * @param overrides may be empty
      * @return null if the parameter is invalid, which can happen if another version has stored it
      */
-    static @Nullable Upstream read(ParameterDefinition parameter, Map<?, ?> overrides, Upstream.LinkUsers users) {
-        if (!validate(parameter).isEmpty()) {
+    static @Nullable Upstream read(ParameterDefinition param, Map<?, ?> overrides, Upstream.LinkUsers users) {
+        if (!validate(param).isEmpty()) {
             return null;
         }
-        Map<Object, Object> values = new HashMap<>((Map<?, ?>) parameter.value());
+        Map<Object, Object> values = new HashMap<>((Map<?, ?>) param.value());
         values.putAll(overrides);
         Map<String, Object> arguments = new TreeMap<>();
         copyIfPresent(values, "expires", arguments, "x-expires");
@@ -164,9 +164,9 @@ public final class UpstreamReader {
         arguments.put(FederationPlanner.PURPOSE_ARGUMENT, FederationPlanner.FEDERATION);
         int prefetch = intValue(values, "prefetch-count", DEFAULT_PREFETCH);
         return new Upstream(
-                parameter.name(),
+                param.name(),
                 users,
-                addresses(parameter),
+                addresses(param),
                 optionalName(values, "exchange"),
                 optionalName(values, "queue"),
                 prefetch == 0 ? DEFAULT_PREFETCH : Math.min(MAX_PREFETCH, prefetch),
@@ -177,7 +177,7 @@ public final class UpstreamReader {
                 !"never".equals(values.get("resource-cleanup-mode")),
                 Boolean.TRUE.equals(values.get("trust-user-id")),
                 !Boolean.FALSE.equals(values.get("keep-origin")),
-                String.valueOf(values.getOrDefault("consumer-tag", "federation-link-" + parameter.name())));
+                String.valueOf(values.getOrDefault("consumer-tag", "federation-link-" + param.name())));
     }
 
     private static void copyIfPresent(Map<?, ?> source, String key, Map<String, Object> target, String name) {

@@ -34,7 +34,7 @@ public final class DefinitionChangeFilter {
 
     private final List<String> kinds;
     /** The source's objects in the previous round; null before the first round. */
-    private @Nullable Set<JsonNode> previousObjects;
+    private @Nullable Set<JsonNode> previous;
 
     public DefinitionChangeFilter(List<String> kinds) {
         this.kinds = kinds;
@@ -79,9 +79,9 @@ public final class DefinitionChangeFilter {
                     default -> false;
                 };
                 // Objects that clients declare cannot be replaced, but users, permissions and policies can.
-                boolean isNew = previousObjects == null
+                boolean isNew = previous == null
                         ? isMissing && isSafeToAdd(kind, object, present)
-                        : !previousObjects.contains(object) && (isMissing || !TOPOLOGY_KINDS.contains(kind));
+                        : !previous.contains(object) && (isMissing || !TOPOLOGY_KINDS.contains(kind));
                 if ((isNew || (isMissing && isNeeded)) && !isExcluded(kind, object)) {
                     selected.withArrayProperty(kind).add(object);
                 }
@@ -105,13 +105,13 @@ public final class DefinitionChangeFilter {
      * @param skipped the objects that could not be added; new ones are retried in the next round
      */
     public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
-        Set<JsonNode> currentObjects = new HashSet<>();
-        kinds.forEach(kind -> source.path(kind).forEach(currentObjects::add));
+        Set<JsonNode> current = new HashSet<>();
+        kinds.forEach(kind -> source.path(kind).forEach(current::add));
         for (JsonNode object : skipped) {
-            if (previousObjects == null || !previousObjects.contains(object)) {
-                currentObjects.remove(object);
+            if (previous == null || !previous.contains(object)) {
+                current.remove(object);
             }
         }
-        previousObjects = currentObjects;
+        previous = current;
     }
 }

@@ -22,7 +22,7 @@ public final class ExternalUserCheck {
     private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");
 
     /** RabbitMQ lists the direct connections of its own shovels and federation links under these names. */
-    private static final Set<String> INTERNAL_USER_NAMES = Set.of("", "none", "rmq-internal");
+    private static final Set<String> INTERNAL_USERS = Set.of("", "none", "rmq-internal");
 
     private ExternalUserCheck() {}
 
@@ -33,13 +33,13 @@ public final class ExternalUserCheck {
      */
     public static List<MigrationFinding> findings(
             JsonNode definitions, JsonNode connections, JsonNode nodes, List<ChainLink> chain) {
-        Set<String> localBackends = chain.stream()
+        Set<String> backends = chain.stream()
                 .flatMap(link -> Stream.of(link.authn(), link.authz()))
                 .filter(backend -> !backend.equals(AuthBackend.INTERNAL))
                 .collect(Collectors.toCollection(TreeSet::new));
         List<MigrationFinding> findings = new ArrayList<>();
         for (String backend : BACKENDS) {
-            if (!localBackends.contains(backend) && isEnabled(PLUGIN_PREFIX + backend, nodes)) {
+            if (!backends.contains(backend) && isEnabled(PLUGIN_PREFIX + backend, nodes)) {
                 findings.add(new MigrationFinding(
                         "plugins",
                         null,
@@ -50,31 +50,29 @@ public final class ExternalUserCheck {
             }
         }
         undefinedUsers(definitions, connections)
-                .forEach((user, count) -> findings.add(userFinding(user, count, localBackends)));
+                .forEach((user, count) -> findings.add(userFinding(user, count, backends)));
         return findings;
     }
 
     private static boolean isEnabled(String plugin, JsonNode nodes) {
         return nodes.values().stream()
                 .flatMap(node -> node.path("enabled_plugins").values().stream())
-                .anyMatch(element -> element.asString("").equals(plugin));
+                .anyMatch(name -> name.asString("").equals(plugin));
     }
 
     /** Returns the connection count of each user who is not in the definitions. */
     private static Map<String, Integer> undefinedUsers(JsonNode definitions, JsonNode connections) {
         Map<String, Integer> users = new TreeMap<>();
-        connections.forEach(element -> users.merge(element.path("user").asString(""), 1, Integer::sum));
-        definitions
-                .path("users")
-                .forEach(element -> users.remove(element.path("name").asString("")));
-        users.keySet().removeAll(INTERNAL_USER_NAMES);
+        connections.forEach(json -> users.merge(json.path("user").asString(""), 1, Integer::sum));
+        definitions.path("users").forEach(json -> users.remove(json.path("name").asString("")));
+        users.keySet().removeAll(INTERNAL_USERS);
         return users;
     }
 
-    private static MigrationFinding userFinding(String name, int connections, Set<String> localBackends) {
+    private static MigrationFinding userFinding(String name, int connections, Set<String> backends) {
         String description = "has " + (connections == 1 ? "1 connection" : connections + " connections")
                 + " there, but is not in the definitions, so it comes from an external backend";
-        return localBackends.isEmpty()
+        return backends.isEmpty()
                 ? new MigrationFinding(
                         "users",
                         null,
@@ -87,8 +85,8 @@ public final class ExternalUserCheck {
                         null,
                         name,
                         MigrationFinding.DIFFERENT,
-                        description + ". Check with 'leveretctl explain_login' that "
-                                + String.join(" or ", localBackends) + " accepts it here");
+                        description + ". Check with 'leveretctl explain_login' that " + String.join(" or ", backends)
+                                + " accepts it here");
     }
 
     private static String advice(String keys) {

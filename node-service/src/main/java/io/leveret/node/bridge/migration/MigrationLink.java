@@ -35,7 +35,7 @@ public record MigrationLink(
     private static final int PREFETCH = 1_000;
     private static final int RECONNECT_SECONDS = 2;
     /** A low consumer priority, so that the source's own clients are served first. */
-    private static final Map<String, Object> LOW_PRIORITY_ARGUMENTS = Map.of("x-priority", -1);
+    private static final Map<String, Object> LOW_PRIORITY = Map.of("x-priority", -1);
 
     public QueueName name() {
         return queue.name();
@@ -71,7 +71,7 @@ public record MigrationLink(
         return new SourceSettings(
                 isReverse ? localAddresses() : remoteAddresses,
                 spec,
-                LOW_PRIORITY_ARGUMENTS,
+                LOW_PRIORITY,
                 PREFETCH,
                 SourceSettings.UNLIMITED,
                 true);
@@ -84,8 +84,8 @@ public record MigrationLink(
     }
 
     @Override
-    public boolean isCompatibleWith(BridgePlan runningPlan) {
-        return runningPlan instanceof MigrationLink link
+    public boolean isCompatibleWith(BridgePlan running) {
+        return running instanceof MigrationLink link
                 && equals(new MigrationLink(link.queue, link.remoteAddresses, link.isReverse, isDraining, author));
     }
 
@@ -117,9 +117,7 @@ public record MigrationLink(
 
     @Override
     public MessageTransformer transformer(BridgeEndpoints endpoints) {
-        return isReverse
-                ? MigrationTransformers.forReverseMigration(name().value())
-                : (delivery, nowMillis) -> delivery.message();
+        return isReverse ? MigrationTransformers.reverse(name().value()) : (delivery, nowMillis) -> delivery.message();
     }
 
     /** The bridge runs on the node that stores its messages. */

@@ -40,26 +40,22 @@ public final class MigrationPlanner implements Planner {
 
     private static void plan(Migration migration, VhostName vhost, DefinitionsImage image, Plans plans) {
         List<QueueDefinition> queues = image.queues(vhost).values().stream()
-                .filter(MigrationPlanner::isMigratable)
+                .filter(MigrationPlanner::canMigrate)
                 .toList();
         try {
-            List<BrokerAddress> remoteAddresses = addresses(migration, vhost);
-            List<BoundedPattern> drainPatterns = compileDrainPatterns(migration);
+            List<BrokerAddress> remote = addresses(migration, vhost);
+            List<BoundedPattern> patterns = compileDrainPatterns(migration);
             for (QueueDefinition queue : queues) {
                 String name = queue.name().value();
                 boolean isDraining =
-                        name.equals(TEST_QUEUE) || drainPatterns.stream().anyMatch(pattern -> pattern.isIn(name));
-                Plans.Subject linkSubject = subject(queue);
+                        name.equals(TEST_QUEUE) || patterns.stream().anyMatch(pattern -> pattern.isIn(name));
+                Plans.Subject subject = subject(queue);
                 plans.tryPlan(
-                        linkSubject,
+                        subject,
                         () -> plans.add(
-                                linkSubject.task(),
+                                subject.task(),
                                 new MigrationLink(
-                                        queue,
-                                        remoteAddresses,
-                                        migration.isReverse(),
-                                        isDraining,
-                                        migration.author())));
+                                        queue, remote, migration.isReverse(), isDraining, migration.author())));
             }
         } catch (BridgeException e) {
             queues.forEach(queue -> plans.recordFailure(subject(queue), e.getMessage() + ". " + RECOVERY_HINT));
@@ -81,7 +77,7 @@ public final class MigrationPlanner implements Planner {
     }
 
     /** Excludes exclusive queues, which belong to one connection, and streams, which cannot be emptied. */
-    private static boolean isMigratable(QueueDefinition queue) {
+    private static boolean canMigrate(QueueDefinition queue) {
         return !queue.isExclusive()
                 && !QueueType.STREAM.hasKeyword(queue.arguments().get(QueueType.ARGUMENT));
     }

@@ -16,12 +16,11 @@ import tools.jackson.databind.JsonNode;
 /** Reports how each object of another cluster would be migrated to this one. Deterministic. */
 public final class MigrationReview {
     /** Parameter components that move messages on their own, and must not be active in both clusters. */
-    private static final Set<String> DEFERRED_COMPONENTS =
-            Set.of("shovel", "federation-upstream", "federation-upstream-set");
+    private static final Set<String> DEFERRED = Set.of("shovel", "federation-upstream", "federation-upstream-set");
 
     private static final Set<String> KNOWN_LISTENERS =
             Set.of("amqp", "amqp/ssl", "clustering", "http", "https", "http/prometheus", "https/prometheus");
-    private static final Set<String> QUORUM_KEYS_WITH_EFFECT =
+    private static final Set<String> HONOURED_QUORUM_KEYS =
             Set.of(PolicyKeys.DELIVERY_LIMIT, PolicyKeys.QUEUE_LEADER_LOCATOR);
     private static final String NAME = "name";
     private static final String QUEUES = "queues";
@@ -29,7 +28,7 @@ public final class MigrationReview {
     private final JsonNode definitions;
     private final Map<String, JsonNode> liveQueues = new HashMap<>();
     private final BiFunction<String, JsonNode, @Nullable String> validator;
-    private final Difference policyDifferences;
+    private final Difference policyDiff;
     private final Predicate<String> isLocalUser;
     private final List<MigrationFinding> findings = new ArrayList<>();
 
@@ -37,25 +36,25 @@ public final class MigrationReview {
      * @param definitions a definitions file
      * @param queues the response from {@code /api/queues}; empty if the other cluster was not queried
      * @param validator returns why an object of a given kind cannot be imported, or null if it can
-     * @param policyDifferences describes how a policy, or a queue's policy or mirrors, would differ in this cluster
+     * @param policyDiff describes how a policy, or a queue's policy or mirrors, would differ in this cluster
      * @param isLocalUser tests whether this cluster has a user with the given name
      */
     public MigrationReview(
             JsonNode definitions,
             JsonNode queues,
             BiFunction<String, JsonNode, @Nullable String> validator,
-            Difference policyDifferences,
+            Difference policyDiff,
             Predicate<String> isLocalUser) {
         this.definitions = definitions;
-        queues.forEach(element -> liveQueues.put(queueKey(element), element));
+        queues.forEach(queue -> liveQueues.put(queueKey(queue), queue));
         this.validator = validator;
-        this.policyDifferences = policyDifferences;
+        this.policyDiff = policyDiff;
         this.isLocalUser = isLocalUser;
     }
 
     /** Returns whether the import of a parameter is deferred until the migration is finished. */
     public static boolean isDeferred(JsonNode parameter) {
-        return DEFERRED_COMPONENTS.contains(parameter.path("component").asString(""));
+        return DEFERRED.contains(parameter.path("component").asString(""));
     }
 
     private static String queueKey(JsonNode queue) {
@@ -64,35 +63,35 @@ public final class MigrationReview {
 
     /** @param listeners the listeners from {@code /api/overview}; empty if the other cluster was not queried */
     public List<MigrationFinding> findings(JsonNode listeners) {
-        for (JsonNode element : listeners) {
-            String protocol = element.path("protocol").asString("");
+        for (JsonNode json : listeners) {
+            String protocol = json.path("protocol").asString("");
             if (protocol.contains("stomp")) {
                 String plugin = protocol.contains("web") ? Plugins.WEB_STOMP : Plugins.STOMP;
                 addFinding(
                         "listeners",
-                        element,
+                        json,
                         protocol,
                         MigrationFinding.DIFFERENT,
                         "opens here only on nodes that have " + plugin + " enabled");
             } else if (!KNOWN_LISTENERS.contains(protocol)) {
                 addFinding(
                         "listeners",
-                        element,
+                        json,
                         protocol,
                         MigrationFinding.IMPOSSIBLE,
                         "its clients cannot move, because Leveret speaks AMQP 0-9-1 and STOMP only");
             }
         }
         reviewAll("users", this::userNote);
-        reviewAll("vhosts", element -> null);
-        reviewAll("permissions", element -> null);
-        reviewAll("topic_permissions", element -> null);
-        reviewAll("global_parameters", element -> null);
+        reviewAll("vhosts", json -> null);
+        reviewAll("permissions", json -> null);
+        reviewAll("topic_permissions", json -> null);
+        reviewAll("global_parameters", json -> null);
         reviewAll("parameters", MigrationReview::parameterNote);
         reviewAll("policies", MigrationReview::policyNote);
-        reviewAll(QUEUES, element -> null);
-        reviewAll("exchanges", element -> null);
-        reviewAll("bindings", element -> null);
+        reviewAll(QUEUES, json -> null);
+        reviewAll("exchanges", json -> null);
+        reviewAll("bindings", json -> null);
         return findings;
     }
 
@@ -103,22 +102,20 @@ public final class MigrationReview {
         String describe(JsonNode object);
     }
 
-    private void reviewAll(String kind, Difference difference) {
-        for (JsonNode element : definitions.path(kind)) {
-            String error = validator.apply(kind, element);
-            String note = error == null
-                    ? joinNotes(policyDifferences.describe(element), difference.describe(element))
-                    : error;
+    private void reviewAll(String kind, Difference diff) {
+        for (JsonNode object : definitions.path(kind)) {
+            String error = validator.apply(kind, object);
+            String note = error == null ? joinNotes(policyDiff.describe(object), diff.describe(object)) : error;
             String result = error != null
                     ? MigrationFinding.IMPOSSIBLE
                     : note == null ? MigrationFinding.SAME : MigrationFinding.DIFFERENT;
             boolean isMovingQueue = error == null && kind.equals(QUEUES);
             addFinding(
                     kind,
-                    element,
-                    displayName(kind, element),
+                    object,
+                    displayName(kind, object),
                     result,
-                    isMovingQueue ? joinNotes(note, queueWarning(element)) : note);
+                    isMovingQueue ? joinNotes(note, queueWarning(object)) : note);
         }
     }
 
@@ -154,7 +151,7 @@ public final class MigrationReview {
 
     private static @Nullable String policyNote(JsonNode policy) {
         for (String key : PolicyKeys.NOT_FOR_CLASSIC_QUEUES) {
-            if (policy.path("definition").has(key) && !QUORUM_KEYS_WITH_EFFECT.contains(key)) {
+            if (policy.path("definition").has(key) && !HONOURED_QUORUM_KEYS.contains(key)) {
                 return "applies to quorum queues only, where " + key + " has no effect here";
             }
         }

@@ -21,23 +21,23 @@ final class MigrationTransformers {
      * It removes CC, which would route copies again, and the user id, which must match the bridge's user. The original
      * values are kept in headers.
      */
-    static MessageTransformer forReverseMigration(String queue) {
+    static MessageTransformer reverse(String queue) {
         return (delivery, nowMillis) -> {
             Message message = delivery.message();
             MessageProperties original = MessageProperties.of(message);
-            Map<String, Object> originalHeaders = new TreeMap<>();
-            originalHeaders.put("x-original-exchange", message.exchange());
-            originalHeaders.put("x-original-routing-key", message.routingKey());
+            Map<String, Object> headers = new TreeMap<>();
+            headers.put("x-original-exchange", message.exchange());
+            headers.put("x-original-routing-key", message.routingKey());
             List<EncodedValue> ccKeys = original.headerElements(CC_HEADER);
             if (!ccKeys.isEmpty()) {
-                originalHeaders.put("x-original-cc", ccKeys);
+                headers.put("x-original-cc", ccKeys);
             }
             String user = original.text(Property.USER_ID);
             if (user != null) {
-                originalHeaders.put("x-original-user-id", user);
+                headers.put("x-original-user-id", user);
             }
             byte[] header = original.toBuilder()
-                    .changeHeaders(Set.of(CC_HEADER), originalHeaders)
+                    .changeHeaders(Set.of(CC_HEADER), headers)
                     .text(Property.USER_ID, null)
                     .toBytes();
             return new Message("", queue, header, message.body(), message.isPersistent());

@@ -109,9 +109,9 @@ public final class SourceClusterApi {
                 }
                 int status = request.getResponseCode();
                 InputStream in = status >= MIN_ERROR_STATUS ? request.getErrorStream() : request.getInputStream();
-                byte[] responseBody = in == null ? new byte[0] : in.readNBytes(MAX_RESPONSE_BYTES + 1);
-                checkResponse(path, status, responseBody);
-                return responseBody.length == 0 ? JSON.createObjectNode() : JSON.readTree(responseBody);
+                byte[] response = in == null ? new byte[0] : in.readNBytes(MAX_RESPONSE_BYTES + 1);
+                checkResponse(path, status, response);
+                return response.length == 0 ? JSON.createObjectNode() : JSON.readTree(response);
             } finally {
                 request.disconnect();
             }
@@ -125,31 +125,30 @@ public final class SourceClusterApi {
 
     /** Uses {@code HttpURLConnection}, because the JDK's newer client rejects host names with underscores. */
     private HttpURLConnection open(String method, String path) throws IOException {
-        String credentials =
-                Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        String token = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
         HttpURLConnection request =
                 (HttpURLConnection) URI.create(baseUrl + path).toURL().openConnection();
-        if (request instanceof HttpsURLConnection httpsRequest) {
-            tls.applyTo(httpsRequest);
+        if (request instanceof HttpsURLConnection https) {
+            tls.applyTo(https);
         }
         request.setRequestMethod(method);
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
         request.setReadTimeout(READ_TIMEOUT_MILLIS);
-        request.setRequestProperty("Authorization", "Basic " + credentials);
+        request.setRequestProperty("Authorization", "Basic " + token);
         request.setRequestProperty("Accept", "application/json");
         request.setRequestProperty("Content-Type", "application/json");
         return request;
     }
 
-    private void checkResponse(String path, int status, byte[] responseBody) throws MigrationException {
+    private void checkResponse(String path, int status, byte[] body) throws MigrationException {
         if (status == UNAUTHORIZED) {
             throw new MigrationException("HTTP 401 from " + baseUrl + " for user '" + user
                     + "': the password is wrong, or the user lacks the tag 'administrator'");
         } else if (status > MAX_SUCCESS_STATUS) {
-            throw new MigrationException("HTTP " + status + " from " + baseUrl + path + ": "
-                    + new String(responseBody, StandardCharsets.UTF_8));
-        } else if (responseBody.length > MAX_RESPONSE_BYTES) {
+            throw new MigrationException(
+                    "HTTP " + status + " from " + baseUrl + path + ": " + new String(body, StandardCharsets.UTF_8));
+        } else if (body.length > MAX_RESPONSE_BYTES) {
             throw new MigrationException("the response from " + baseUrl + path + " exceeds the limit of "
                     + (MAX_RESPONSE_BYTES >> 20) + " MiB");
         }

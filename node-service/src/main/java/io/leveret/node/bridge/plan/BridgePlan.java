@@ -96,8 +96,8 @@ public interface BridgePlan {
     /**
      * Returns whether a running bridge can switch to this plan without a restart. Only {@link #isDraining} may differ.
      */
-    default boolean isCompatibleWith(BridgePlan runningPlan) {
-        return equals(runningPlan);
+    default boolean isCompatibleWith(BridgePlan running) {
+        return equals(running);
     }
 
     /** Returns whether an on-demand bridge should transfer all messages now, even if no consumer is waiting. */

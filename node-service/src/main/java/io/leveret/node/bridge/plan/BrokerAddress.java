@@ -158,13 +158,13 @@ public record BrokerAddress(
         return supported.isEmpty() ? List.of("PLAIN", "AMQPLAIN") : supported;
     }
 
-    private static int intOption(Map<String, String> options, String name, int defaultValue)
+    private static int intOption(Map<String, String> options, String name, int fallback)
             throws InvalidAddressException {
         String text = options.get(name);
         if (text != null && !text.matches(NUMBER_REGEX)) {
             throw new InvalidAddressException("has a " + name + " that is not a number");
         }
-        return text == null ? defaultValue : Integer.parseInt(text);
+        return text == null ? fallback : Integer.parseInt(text);
     }
 
     /** Returns the address of a vhost in this cluster. */
@@ -188,11 +188,9 @@ public record BrokerAddress(
 
     /** Returns the URI without user, password and options, as shown in listings and headers. */
     public String redactedUri() {
-        String withoutQuery = uri.replaceFirst("\\?.*", "");
-        int atSignIndex = withoutQuery.lastIndexOf('@');
-        return atSignIndex < 0
-                ? withoutQuery
-                : withoutQuery.substring(0, withoutQuery.indexOf("://") + 3) + withoutQuery.substring(atSignIndex + 1);
+        String base = uri.replaceFirst("\\?.*", "");
+        int at = base.lastIndexOf('@');
+        return at < 0 ? base : base.substring(0, base.indexOf("://") + 3) + base.substring(at + 1);
     }
 
     /** Omits the password, because this string appears in logs. */

@@ -34,14 +34,14 @@ public record Declarations(List<Step> steps) {
     /** Runs all steps, and returns the name of the last declared queue, or an empty string if there is none. */
     public String declare(Topology topology) throws BridgeException {
         String lastQueue = "";
-        for (Step each : steps) {
-            if (each instanceof QueueStep step) {
+        for (Step next : steps) {
+            if (next instanceof QueueStep step) {
                 lastQueue = declare(topology, step.queue());
-            } else if (each instanceof PredeclaredQueueStep step && !topology.hasQueue(step.queue())) {
+            } else if (next instanceof PredeclaredQueueStep step && !topology.hasQueue(step.queue())) {
                 throw new BridgeException("the predeclared queue '" + step.queue() + "' does not exist");
-            } else if (each instanceof BindingStep step) {
+            } else if (next instanceof BindingStep step) {
                 bind(topology, step, lastQueue);
-            } else if (each instanceof ExchangeStep step
+            } else if (next instanceof ExchangeStep step
                     && !topology.hasExchange(step.exchange().name())) {
                 topology.declareExchange(step.exchange());
             }

@@ -41,13 +41,13 @@ public record HostUri(
      */
     public static HostUri parse(String rawUri) throws URISyntaxException {
         String text = escape(rawUri);
-        Matcher hostMatcher = HOST_PATTERN.matcher(text);
-        boolean hasUnderscore = hostMatcher.lookingAt() && hostMatcher.group(1).contains("_");
+        Matcher matcher = HOST_PATTERN.matcher(text);
+        boolean hasUnderscore = matcher.lookingAt() && matcher.group(1).contains("_");
         URI uri = new URI(
                 hasUnderscore
-                        ? text.substring(0, hostMatcher.start(1))
-                                + hostMatcher.group(1).replace('_', 'x')
-                                + text.substring(hostMatcher.end(1))
+                        ? text.substring(0, matcher.start(1))
+                                + matcher.group(1).replace('_', 'x')
+                                + text.substring(matcher.end(1))
                         : text);
         if (uri.getHost() == null || uri.getScheme() == null) {
             throw new URISyntaxException(text, "invalid host name");
@@ -61,7 +61,7 @@ public record HostUri(
                 uri.getScheme().toLowerCase(Locale.ROOT),
                 userInfo.length > 0 ? percentDecode(userInfo[0]) : null,
                 userInfo.length > 1 ? percentDecode(userInfo[1]) : null,
-                hasUnderscore ? hostMatcher.group(1) : uri.getHost(),
+                hasUnderscore ? matcher.group(1) : uri.getHost(),
                 uri.getPort(),
                 Objects.requireNonNullElse(uri.getRawPath(), ""),
                 Objects.requireNonNullElse(uri.getRawQuery(), ""));
@@ -90,13 +90,13 @@ public record HostUri(
      */
     public Map<String, String> options() {
         Map<String, String> options = new HashMap<>();
-        for (String parameter : rawQuery.split("&")) {
-            int separatorIndex = parameter.indexOf('=');
-            if (separatorIndex > 0) {
-                String name = percentDecode(parameter.substring(0, separatorIndex));
+        for (String param : rawQuery.split("&")) {
+            int separator = param.indexOf('=');
+            if (separator > 0) {
+                String name = percentDecode(param.substring(0, separator));
                 options.merge(
                         name,
-                        percentDecode(parameter.substring(separatorIndex + 1)),
+                        percentDecode(param.substring(separator + 1)),
                         (first, next) -> name.equals("auth_mechanism") ? first + " " + next : first);
             }
         }

@@ -35,7 +35,7 @@ public final class Plans {
 
         public BridgePlan.Kind bridgeKind() {
             return Stream.of(BridgePlan.Kind.values())
-                    .filter(each -> kind.startsWith(each.lowerCaseName()))
+                    .filter(candidate -> kind.startsWith(candidate.lowerCaseName()))
                     .findFirst()
                     .orElse(BridgePlan.Kind.SHOVEL);
         }

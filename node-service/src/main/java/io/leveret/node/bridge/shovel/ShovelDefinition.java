@@ -31,7 +31,7 @@ public record ShovelDefinition(
         @Nullable Creator creator,
         SourceSettings source,
         TargetSettings target,
-        ShovelPublishOptions publishOptions,
+        ShovelPublishOptions options,
         AckMode ackMode,
         int reconnectSeconds,
         boolean isPaused,
@@ -47,7 +47,7 @@ public record ShovelDefinition(
                 creator,
                 source,
                 target,
-                publishOptions,
+                options,
                 ackMode,
                 reconnectSeconds,
                 isPaused,
@@ -109,7 +109,7 @@ public record ShovelDefinition(
         if (definitionsApi != null) {
             permissions.checkerFor(creator).checkAdministrator("src-definitions-uri");
         }
-        if (publishOptions.properties().get("user_id") instanceof String userId
+        if (options.properties().get("user_id") instanceof String userId
                 && target.addresses().stream().anyMatch(BrokerAddress::isLocal)) {
             permissions.checkerFor(creator).checkUserId(userId);
         }
@@ -117,12 +117,11 @@ public record ShovelDefinition(
 
     @Override
     public MessageTransformer transformer(BridgeEndpoints endpoints) {
-        return new ShovelTransformer(
-                target, publishOptions, publishOptions.addsForwardHeaders() ? forwardHeaderEntry(endpoints) : null);
+        return new ShovelTransformer(target, options, options.addsForwardHeaders() ? headerEntry(endpoints) : null);
     }
 
     /** Returns this shovel's entry for the {@code x-shovelled} header. */
-    private Map<String, Object> forwardHeaderEntry(BridgeEndpoints endpoints) {
+    private Map<String, Object> headerEntry(BridgeEndpoints endpoints) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("shovelled-by", endpoints.clusterName());
         entry.put("shovel-type", type());
@@ -136,7 +135,7 @@ public record ShovelDefinition(
         putIfNotNull(entry, "src-exchange-key", exchange == null ? null : exchange.bindingKey());
         putIfNotNull(entry, "dest-queue", target.queue());
         putIfNotNull(entry, "dest-exchange", target.exchange());
-        putIfNotNull(entry, "dest-exchange-key", publishOptions.routingKey());
+        putIfNotNull(entry, "dest-exchange-key", options.routingKey());
         return entry;
     }
 

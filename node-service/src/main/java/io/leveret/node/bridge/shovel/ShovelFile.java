@@ -72,34 +72,32 @@ public final class ShovelFile {
         throw new InvalidFileException(file, "the file must contain a JSON object with one definition per shovel");
     }
 
-    private static ShovelDefinition parseShovel(String file, String name, Object definition)
-            throws InvalidFileException {
+    private static ShovelDefinition parseShovel(String file, String name, Object json) throws InvalidFileException {
         List<String> errors = new ArrayList<>();
-        Object value = definition;
+        Object value = json;
         Declarations sourceDeclarations = Declarations.NONE;
         Declarations targetDeclarations = Declarations.NONE;
         VhostName vhost = new VhostName("/");
-        if (definition instanceof Map<?, ?> fields) {
-            Map<Object, Object> parameterFields = new LinkedHashMap<>(fields);
-            Object vhostValue = parameterFields.remove(VHOST);
+        if (json instanceof Map<?, ?> fields) {
+            Map<Object, Object> remaining = new LinkedHashMap<>(fields);
+            Object vhostValue = remaining.remove(VHOST);
             if (vhostValue instanceof String text) {
                 vhost = new VhostName(text);
             } else if (fields.containsKey(VHOST)) {
                 errors.add("vhost must be a string, actually was " + vhostValue);
             }
-            if (!"never".equals(parameterFields.getOrDefault(DELETE_AFTER, "never"))) {
+            if (!"never".equals(remaining.getOrDefault(DELETE_AFTER, "never"))) {
                 errors.add(DELETE_AFTER + " must be never, because only this file can delete the shovel");
             }
-            sourceDeclarations = DeclarationReader.read(parameterFields.remove("src-declarations"), true, errors);
-            targetDeclarations = DeclarationReader.read(parameterFields.remove("dest-declarations"), false, errors);
-            value = parameterFields;
+            sourceDeclarations = DeclarationReader.read(remaining.remove("src-declarations"), true, errors);
+            targetDeclarations = DeclarationReader.read(remaining.remove("dest-declarations"), false, errors);
+            value = remaining;
         }
-        ParameterDefinition parameter = new ParameterDefinition(vhost, ShovelReader.COMPONENT, name, value, null);
-        errors.addAll(ShovelReader.validate(parameter));
+        ParameterDefinition param = new ParameterDefinition(vhost, ShovelReader.COMPONENT, name, value, null);
+        errors.addAll(ShovelReader.validate(param));
         if (!errors.isEmpty()) {
             throw new InvalidFileException(file, "shovel '" + name + "': " + String.join("; ", errors));
         }
-        return Objects.requireNonNull(ShovelReader.read(parameter))
-                .asStatic(file, sourceDeclarations, targetDeclarations);
+        return Objects.requireNonNull(ShovelReader.read(param)).asStatic(file, sourceDeclarations, targetDeclarations);
     }
 }

@@ -92,8 +92,8 @@ public final class ShovelReader {
     }
 
     private ShovelDefinition read() {
-        if (parameter.value() instanceof Map<?, ?> rawValue) {
-            new TreeMap<>(rawValue).forEach((key, value) -> {
+        if (parameter.value() instanceof Map<?, ?> raw) {
+            new TreeMap<>(raw).forEach((key, value) -> {
                 String name = LEGACY_KEYS.getOrDefault(String.valueOf(key), String.valueOf(key));
                 if (KNOWN_KEYS.contains(name)) {
                     values.putIfAbsent(name, value);
@@ -118,7 +118,7 @@ public final class ShovelReader {
                 readName("dest-exchange"),
                 readObject("dest-queue-args"),
                 false);
-        ShovelPublishOptions publishOptions = new ShovelPublishOptions(
+        ShovelPublishOptions options = new ShovelPublishOptions(
                 readName("dest-exchange-key"),
                 readProperties(),
                 readFlag("dest-add-forward-headers"),
@@ -129,7 +129,7 @@ public final class ShovelReader {
                 parameter.creator(),
                 readSource(mode),
                 target,
-                publishOptions,
+                options,
                 mode,
                 (int) readNumber("reconnect-delay", DEFAULT_RECONNECT_SECONDS, 0, Integer.MAX_VALUE),
                 readFlag(PAUSED),
@@ -146,12 +146,12 @@ public final class ShovelReader {
     }
 
     private @Nullable ApiAddress readDefinitionsApi() {
-        String rawValue = readString(DEFINITIONS_URI_KEY);
-        if (rawValue != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
+        String raw = readString(DEFINITIONS_URI_KEY);
+        if (raw != null && !QueueKind.STANDBY_NAME.equals(values.get("src-queue"))) {
             errors.add(DEFINITIONS_URI_KEY + " needs the src-queue " + QueueKind.STANDBY_NAME);
         }
         try {
-            return rawValue == null ? null : new ApiAddress(rawValue);
+            return raw == null ? null : new ApiAddress(raw);
         } catch (IllegalArgumentException e) {
             errors.add(DEFINITIONS_URI_KEY + " " + e.getMessage());
             return null;
@@ -191,8 +191,8 @@ public final class ShovelReader {
 
     private Map<String, Object> readProperties() {
         Map<String, Object> properties = readObject("dest-publish-properties");
-        for (String propertyName : new TreeSet<>(properties.keySet())) {
-            String error = ShovelTransformer.validateProperty(propertyName, properties.get(propertyName));
+        for (String name : new TreeSet<>(properties.keySet())) {
+            String error = ShovelTransformer.validateProperty(name, properties.get(name));
             if (error != null) {
                 errors.add(error);
             }
@@ -201,46 +201,46 @@ public final class ShovelReader {
     }
 
     private AckMode readAckMode() {
-        Object rawValue = values.getOrDefault("ack-mode", AckMode.ON_CONFIRM.parameterValue());
+        Object raw = values.getOrDefault("ack-mode", AckMode.ON_CONFIRM.parameterValue());
         for (AckMode mode : AckMode.values()) {
-            if (mode.parameterValue().equals(rawValue)) {
+            if (mode.parameterValue().equals(raw)) {
                 return mode;
             }
         }
-        errors.add("ack-mode must be on-confirm, on-publish or no-ack, actually was " + rawValue);
+        errors.add("ack-mode must be on-confirm, on-publish or no-ack, actually was " + raw);
         return AckMode.ON_CONFIRM;
     }
 
     private long readMessageLimit(AckMode mode) {
-        Object rawValue = values.getOrDefault("src-delete-after", "never");
-        if ("never".equals(rawValue)) {
+        Object raw = values.getOrDefault("src-delete-after", "never");
+        if ("never".equals(raw)) {
             return SourceSettings.UNLIMITED;
-        } else if ("queue-length".equals(rawValue)) {
+        } else if ("queue-length".equals(raw)) {
             return SourceSettings.QUEUE_LENGTH;
-        } else if (rawValue instanceof Number number && isIntegral(number) && number.longValue() >= 0) {
+        } else if (raw instanceof Number number && isIntegral(number) && number.longValue() >= 0) {
             if (mode == AckMode.NO_ACK) {
                 errors.add("src-delete-after cannot be a number when ack-mode is no-ack");
             }
             return number.longValue();
         }
-        errors.add("src-delete-after must be never, queue-length or a number from 0, actually was " + rawValue);
+        errors.add("src-delete-after must be never, queue-length or a number from 0, actually was " + raw);
         return SourceSettings.UNLIMITED;
     }
 
     private List<BrokerAddress> readAddresses(String key) {
-        Object rawValue = values.get(key);
-        if (rawValue == null) {
+        Object raw = values.get(key);
+        if (raw == null) {
             errors.add("Key \"" + key + "\" not found in " + parameter.name());
             return List.of();
         }
-        List<?> uris = rawValue instanceof List<?> list ? list : List.of(rawValue);
+        List<?> uris = raw instanceof List<?> list ? list : List.of(raw);
         if (uris.isEmpty()) {
             errors.add(key + " must have at least one URI");
         }
         List<BrokerAddress> addresses = new ArrayList<>();
-        for (Object each : uris) {
+        for (Object uri : uris) {
             try {
-                addresses.add(BrokerAddress.parse(String.valueOf(each)));
+                addresses.add(BrokerAddress.parse(String.valueOf(uri)));
             } catch (InvalidAddressException | IllegalArgumentException e) {
                 errors.add(key + " " + e.getMessage());
             }
@@ -249,14 +249,14 @@ public final class ShovelReader {
     }
 
     private @Nullable String readString(String key) {
-        Object rawValue = values.get(key);
-        if (rawValue instanceof String text) {
+        Object raw = values.get(key);
+        if (raw instanceof String text) {
             return text;
         }
         if (!values.containsKey(key)) {
             return null;
         }
-        errors.add(key + " must be a string, actually was " + rawValue);
+        errors.add(key + " must be a string, actually was " + raw);
         return null;
     }
 
@@ -269,11 +269,11 @@ public final class ShovelReader {
     }
 
     private boolean readFlag(String key) {
-        Object rawValue = values.getOrDefault(key, false);
-        if (rawValue instanceof Boolean flag) {
+        Object raw = values.getOrDefault(key, false);
+        if (raw instanceof Boolean flag) {
             return flag;
         }
-        errors.add(key + " must be true or false, actually was " + rawValue);
+        errors.add(key + " must be true or false, actually was " + raw);
         return false;
     }
 
@@ -282,26 +282,26 @@ public final class ShovelReader {
     }
 
     private long readNumber(String key, long defaultValue, long min, long max) {
-        Object rawValue = values.getOrDefault(key, defaultValue);
-        if (rawValue instanceof Number number
+        Object raw = values.getOrDefault(key, defaultValue);
+        if (raw instanceof Number number
                 && isIntegral(number)
                 && number.longValue() >= min
                 && number.longValue() <= max) {
             return number.longValue();
         }
-        errors.add(key + " must be a number from " + min + " to " + max + ", actually was " + rawValue);
+        errors.add(key + " must be a number from " + min + " to " + max + ", actually was " + raw);
         return defaultValue;
     }
 
     @SuppressWarnings("unchecked") // the keys of JSON objects are strings
     private Map<String, Object> readObject(String key) {
-        Object rawValue = values.getOrDefault(key, Map.of());
-        if (rawValue instanceof Map<?, ?> map) {
+        Object raw = values.getOrDefault(key, Map.of());
+        if (raw instanceof Map<?, ?> map) {
             return (Map<String, Object>) map;
         }
         // An empty list is accepted, because some languages serialize an empty object that way.
-        if (!(rawValue instanceof List<?> list) || !list.isEmpty()) {
-            errors.add(key + " must be an object, actually was " + rawValue);
+        if (!(raw instanceof List<?> list) || !list.isEmpty()) {
+            errors.add(key + " must be an object, actually was " + raw);
         }
         return Map.of();
     }

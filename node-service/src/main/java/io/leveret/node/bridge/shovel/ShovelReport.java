@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class ShovelReport {
     private static final String AMQP = "amqp091";
 
-    private final ShovelDefinition definition;
+    private final ShovelDefinition shovel;
     private final BridgeProgress.Snapshot progress;
 
-    public ShovelReport(ShovelDefinition definition, BridgeProgress.Snapshot progress) {
-        this.definition = definition;
+    public ShovelReport(ShovelDefinition shovel, BridgeProgress.Snapshot progress) {
+        this.shovel = shovel;
         this.progress = progress;
     }
 
@@ -26,24 +26,24 @@ public final class ShovelReport {
         boolean isRunning = progress.state() == BridgeProgress.State.RUNNING;
         BrokerAddress source = progress.source();
         BrokerAddress target = progress.target();
-        SourceSpec.Exchange exchange = definition.sourceExchange();
+        SourceSpec.Exchange exchange = shovel.sourceExchange();
         return new ShovelView(
                 node,
                 progress.since(),
-                definition.name(),
-                definition.vhost().value(),
-                definition.type(),
+                shovel.name(),
+                shovel.vhost().value(),
+                shovel.type(),
                 progress.state().name().toLowerCase(Locale.ROOT),
                 source == null ? null : source.redactedUri(),
                 isRunning ? AMQP : null,
                 isRunning ? AMQP : null,
                 target == null ? null : target.redactedUri(),
-                definition.sourceQueue(),
+                shovel.sourceQueue(),
                 exchange == null ? null : exchange.name(),
                 exchange == null ? null : exchange.bindingKey(),
-                definition.target().queue(),
-                definition.target().exchange(),
-                definition.publishOptions().routingKey(),
+                shovel.target().queue(),
+                shovel.target().exchange(),
+                shovel.options().routingKey(),
                 isRunning ? progress.isBlocked() ? "blocked" : "running" : null,
                 progress.reason(),
                 progress.transferred(),
@@ -51,21 +51,16 @@ public final class ShovelReport {
                 progress.unroutable(),
                 progress.remaining() < 0 ? null : progress.remaining(),
                 progress.caughtUpToMillis() == 0 ? null : Math.max(0, nowMillis - progress.caughtUpToMillis()) / 1000,
-                definitionLocation(definition, node));
+                definedIn(shovel, node));
     }
 
-    private static @Nullable String definitionLocation(ShovelDefinition definition, String node) {
-        return definition.file() == null ? null : definition.file() + " on " + node;
+    private static @Nullable String definedIn(ShovelDefinition shovel, String node) {
+        return shovel.file() == null ? null : shovel.file() + " on " + node;
     }
 
     /** Returns the view of a static shovel that is defined on the given local node, but does not run on it. */
-    public static ShovelView idleView(ShovelDefinition definition, String node) {
-        return idleView(
-                definition.vhost(),
-                definition.name(),
-                definition.isPaused(),
-                definitionLocation(definition, node),
-                null);
+    public static ShovelView idleView(ShovelDefinition shovel, String node) {
+        return idleView(shovel.vhost(), shovel.name(), shovel.isPaused(), definedIn(shovel, node), null);
     }
 
     /** Returns the view of a dynamic shovel that does not run on any node. */

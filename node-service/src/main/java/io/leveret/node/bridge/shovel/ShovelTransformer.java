@@ -23,14 +23,13 @@ final class ShovelTransformer implements MessageTransformer {
     private static final int PERSISTENT = 2;
 
     private final TargetSettings target;
-    private final ShovelPublishOptions publishOptions;
+    private final ShovelPublishOptions options;
     private final @Nullable Map<String, Object> headerEntry;
 
     /** @param headerEntry the shovel's entry for the {@code x-shovelled} header; null to add none */
-    ShovelTransformer(
-            TargetSettings target, ShovelPublishOptions publishOptions, @Nullable Map<String, Object> headerEntry) {
+    ShovelTransformer(TargetSettings target, ShovelPublishOptions options, @Nullable Map<String, Object> headerEntry) {
         this.target = target;
-        this.publishOptions = publishOptions;
+        this.options = options;
         this.headerEntry = headerEntry;
     }
 
@@ -41,13 +40,13 @@ final class ShovelTransformer implements MessageTransformer {
                 target.queue() != null ? "" : target.exchange() == null ? message.exchange() : target.exchange();
         String routingKey = target.queue() != null
                 ? target.queue()
-                : publishOptions.routingKey() == null ? message.routingKey() : publishOptions.routingKey();
-        if (publishOptions.properties().isEmpty() && headerEntry == null && !publishOptions.addsTimestampHeader()) {
+                : options.routingKey() == null ? message.routingKey() : options.routingKey();
+        if (options.properties().isEmpty() && headerEntry == null && !options.addsTimestampHeader()) {
             return new Message(exchange, routingKey, message.header(), message.body(), message.isPersistent());
         }
         MessageProperties original = MessageProperties.of(message);
         MessagePropertiesBuilder properties = original.toBuilder();
-        publishOptions.properties().forEach((name, value) -> setProperty(properties, findProperty(name), value));
+        options.properties().forEach((name, value) -> setProperty(properties, findProperty(name), value));
         Map<String, Object> headers = new LinkedHashMap<>();
         if (headerEntry != null) {
             Map<String, Object> newEntry = new LinkedHashMap<>(headerEntry);
@@ -59,7 +58,7 @@ final class ShovelTransformer implements MessageTransformer {
             shovels.addAll(original.headerElements(SHOVELLED_HEADER));
             headers.put(SHOVELLED_HEADER, shovels);
         }
-        if (publishOptions.addsTimestampHeader()) {
+        if (options.addsTimestampHeader()) {
             headers.put(TIMESTAMP_HEADER, nowMillis / 1000);
         }
         byte[] header = properties.changeHeaders(Set.of(), headers).toBytes();

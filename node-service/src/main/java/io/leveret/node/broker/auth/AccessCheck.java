@@ -44,11 +44,11 @@ public record AccessCheck(
 
     /** Describes the checked resource, for the message of a refusal. */
     String describe() {
-        String vhostDescription = "vhost '" + vhost + "'";
+        String where = "vhost '" + vhost + "'";
         return switch (kind) {
-            case VHOST -> vhostDescription;
-            case QUEUE, EXCHANGE -> kind.lowerCaseName() + " '" + name + "' in " + vhostDescription;
-            case TOPIC -> "topic '" + routingKey + "' in exchange '" + name + "' in " + vhostDescription;
+            case VHOST -> where;
+            case QUEUE, EXCHANGE -> kind.lowerCaseName() + " '" + name + "' in " + where;
+            case TOPIC -> "topic '" + routingKey + "' in exchange '" + name + "' in " + where;
         };
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AccessDecisionCache {
     private static final long REFRESH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long REFUSAL_RETENTION_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REFUSAL_TTL_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_GRANTS = 256;
 
     private final Function<AccessCheck, CompletionStage<Boolean>> backend;
@@ -77,8 +77,7 @@ final class AccessDecisionCache {
         Decision decision = decisions.get(check);
         // Refusals are retained longer, for callers that check infrequently, such as a slow move.
         if (decision == null
-                || (decision.isIdle(now)
-                        && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_RETENTION_NANOS))) {
+                || (decision.isIdle(now) && (decision.isAllowed || now - decision.usedAtNanos > REFUSAL_TTL_NANOS))) {
             evictExpired(now);
             decision = new Decision();
             decisions.put(check, decision);
@@ -90,38 +89,37 @@ final class AccessDecisionCache {
     }
 
     private void evictExpired(long now) {
-        for (Iterator<Decision> oldestFirst = decisions.values().iterator(); oldestFirst.hasNext(); ) {
-            Decision decision = oldestFirst.next();
+        for (Iterator<Decision> iterator = decisions.values().iterator(); iterator.hasNext(); ) {
+            Decision decision = iterator.next();
             if (!decision.isIdle(now) && !(decision.isUsed && decisions.size() >= MAX_GRANTS)) {
                 return;
             }
-            oldestFirst.remove();
+            iterator.remove();
         }
     }
 
     private void request(AccessCheck check, Decision decision, long startNanos) {
         decision.isInFlight = true;
-        backend.apply(check).whenComplete((isAllowed, thrown) -> {
-            onResponse(decision, thrown == null && isAllowed, thrown, startNanos);
+        backend.apply(check).whenComplete((isAllowed, error) -> {
+            onResponse(decision, error == null && isAllowed, error, startNanos);
             decision.firstResponse.complete(null);
         });
     }
 
     private synchronized void onResponse(
-            Decision decision, boolean isAllowed, @Nullable Throwable thrown, long startNanos) {
+            Decision decision, boolean isAllowed, @Nullable Throwable error, long startNanos) {
         long now = clock.nanoTime();
         if (!decision.isDecided) {
             decision.usedAtNanos = now;
-            decision.outage =
-                    thrown != null && Causes.unwrap(thrown) instanceof BackendUnavailableException e ? e : null;
+            decision.outage = error != null && Causes.unwrap(error) instanceof BackendUnavailableException e ? e : null;
             if (now - startNanos > REFRESH_AFTER_NANOS / 2) {
                 // Keep the waiting command's earlier decisions from expiring, or it would repeat its checks forever.
                 decisions.values().stream()
-                        .filter(each -> !each.isIdle(startNanos))
-                        .forEach(each -> each.usedAtNanos = now);
+                        .filter(other -> !other.isIdle(startNanos))
+                        .forEach(other -> other.usedAtNanos = now);
             }
         }
-        decision.isAllowed = thrown == null ? isAllowed : decision.isAllowed;
+        decision.isAllowed = error == null ? isAllowed : decision.isAllowed;
         decision.isDecided = true;
         decision.isInFlight = false;
         decision.decidedAtNanos = now;

@@ -38,23 +38,19 @@ public final class Authenticator implements AutoCloseable {
     private final LoginThrottle throttle = new LoginThrottle();
 
     /**
-     * @param hashingExecutor the executor that verifies the passwords of internal users; the caller must bound its
+     * @param hasher the executor that verifies the passwords of internal users; the caller must bound its
      *     queue
      * @param timer runs the timeouts and probes of external backends
      */
     public Authenticator(
-            Permissions permissions,
-            Executor hashingExecutor,
-            ChainSettings settings,
-            NodeClock clock,
-            SerialExecutor timer) {
+            Permissions permissions, Executor hasher, ChainSettings settings, NodeClock clock, SerialExecutor timer) {
         this.permissions = permissions;
         this.settings = settings;
         this.clock = clock;
-        this.internalBackend = new InternalBackend(permissions, hashingExecutor);
+        this.internalBackend = new InternalBackend(permissions, hasher);
         settings.backends()
-                .forEach((name, each) -> externalBackends.put(
-                        name, new ResilientAuthBackend(each.open(clock::currentTimeMillis), settings, clock, timer)));
+                .forEach((name, config) -> externalBackends.put(
+                        name, new ResilientAuthBackend(config.open(clock::currentTimeMillis), settings, clock, timer)));
         externalBackends.values().forEach(ResilientAuthBackend::startProbing);
     }
 
@@ -81,8 +77,8 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Tries all entries of the chain. {@code password} is null if the client was authenticated by its certificate. */
-    public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress clientAddress) {
-        return logIn(new Attempt(user, password, clientAddress), link -> true);
+    public CompletionStage<@Nullable Login> logIn(String user, byte @Nullable [] password, InetAddress address) {
+        return logIn(new Attempt(user, password, address), link -> true);
     }
 
     /**
@@ -91,28 +87,28 @@ public final class Authenticator implements AutoCloseable {
      * {@link LoginsOverloadedException} if too many password checks are queued or {@link LoginThrottle#tryAcquireCheck}
      * refuses.
      *
-     * @param linkFilter selects the entries of the chain to try
+     * @param filter selects the entries of the chain to try
      */
-    public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> linkFilter) {
+    public CompletionStage<@Nullable Login> logIn(Attempt attempt, Predicate<ChainLink> filter) {
         if (attempt.password() != null
-                && !throttle.tryAcquireCheck(attempt.user(), attempt.clientAddress(), clock.nanoTime())) {
+                && !throttle.tryAcquireCheck(attempt.user(), attempt.address(), clock.nanoTime())) {
             return CompletableFuture.failedFuture(
                     new LoginsOverloadedException("too many failed logins as this user from this address"));
         }
         return new LoginChain(attempt, this::backend, permissions, settings.loopbackUsers(), false)
-                .tryLinks(chain().stream().filter(linkFilter).toList())
+                .tryLinks(chain().stream().filter(filter).toList())
                 .<@Nullable Login>thenApply(verdict -> recordVerdict(attempt, verdict));
     }
 
     private @Nullable Login recordVerdict(Attempt attempt, Verdict verdict) {
         Login login = verdict.login();
-        boolean isWrongInternalPassword =
+        boolean isWrongPassword =
                 verdict.steps().stream().anyMatch(step -> step.result().equals(InternalBackend.WRONG_PASSWORD));
         if (login != null) {
             // A token, or an external user of the same name, must not exempt an internal user's name from the throttle.
             if (!isInternalName(attempt.user())
                     || (login.hasInternalPermissions() && !login.link().usesTokens())) {
-                throttle.recordSuccess(attempt.user(), attempt.clientAddress());
+                throttle.recordSuccess(attempt.user(), attempt.address());
             }
             return login;
         }
@@ -122,14 +118,14 @@ public final class Authenticator implements AutoCloseable {
                 .findFirst()
                 .orElse(null);
         // An outage must not allow unthrottled guessing of internal users' passwords.
-        if (outage == null || isWrongInternalPassword) {
-            throttle.recordFailure(attempt.user(), attempt.clientAddress(), clock.nanoTime());
+        if (outage == null || isWrongPassword) {
+            throttle.recordFailure(attempt.user(), attempt.address(), clock.nanoTime());
         }
         if (outage != null) {
             throw outage;
         }
         if (!externalBackends.isEmpty()) {
-            LOG.info("login from {} refused: {}", attempt.clientAddress().getHostAddress(), formatReasons(verdict));
+            LOG.info("login from {} refused: {}", attempt.address().getHostAddress(), formatReasons(verdict));
         }
         return null;
     }
@@ -147,9 +143,9 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Records a failed attempt that had no user name, or could not be parsed. */
-    public void recordAnonymousFailure(String protocol, InetAddress clientAddress) {
-        attempts.recordAttempt(protocol, clientAddress, "", false);
-        throttle.recordFailure("", clientAddress, clock.nanoTime());
+    public void recordAnonymousFailure(String protocol, InetAddress address) {
+        attempts.recordAttempt(protocol, address, "", false);
+        throttle.recordFailure("", address, clock.nanoTime());
     }
 
     /** Tries a login for diagnosis: it collects notes, bypasses the cache, and is not counted. */
@@ -158,11 +154,11 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /** Runs one access check for diagnosis: it collects notes, and bypasses the cache. */
-    public CompletionStage<Boolean> explain(Login login, AccessCheck accessCheck, Consumer<String> notes) {
+    public CompletionStage<Boolean> explain(Login login, AccessCheck check, Consumer<String> notes) {
         Authorizer authorizer = authorizerFor(login);
-        Boolean decision = authorizer.checkLocally(accessCheck);
+        Boolean decision = authorizer.checkLocally(check);
         return decision == null
-                ? externalBackend(login.link().authz()).checkAccess(login.account(), authorizer, accessCheck, notes)
+                ? externalBackend(login.link().authz()).checkAccess(login.account(), authorizer, check, notes)
                 : CompletableFuture.completedFuture(decision);
     }
 
@@ -175,13 +171,12 @@ public final class Authenticator implements AutoCloseable {
     public PermissionChecker checkerFor(Login login) {
         Authorizer authorizer = authorizerFor(login);
         ResilientAuthBackend backend = externalBackends.get(login.link().authz());
-        AccessDecisionCache decisionCache = backend == null
+        AccessDecisionCache cache = backend == null
                 ? null
                 : new AccessDecisionCache(
-                        accessCheck -> backend.checkAccess(
-                                login.account(), authorizer, accessCheck, ResilientAuthBackend.NO_NOTES),
+                        check -> backend.checkAccess(login.account(), authorizer, check, ResilientAuthBackend.NO_NOTES),
                         clock);
-        return PermissionChecker.of(permissions, new Subject(login, authorizer, decisionCache, () -> isExpired(login)));
+        return PermissionChecker.of(permissions, new Subject(login, authorizer, cache, () -> isExpired(login)));
     }
 
     public boolean isExpired(Login login) {

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 public interface Authorizer {
     /** Returns the decision, or null if it needs a server. Must be cheap: event loops call it for every message. */
     @Nullable
-    Boolean checkLocally(AccessCheck accessCheck);
+    Boolean checkLocally(AccessCheck check);
 
     /**
      * Queries the server, after {@link #checkLocally} has returned null. See {@link AuthBackend} for failures and
      * notes.
      */
-    default CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
-        return CompletableFuture.completedFuture(Boolean.TRUE.equals(checkLocally(accessCheck)));
+    default CompletionStage<Boolean> checkRemotely(AccessCheck check, Consumer<String> notes) {
+        return CompletableFuture.completedFuture(Boolean.TRUE.equals(checkLocally(check)));
     }
 
     /**
@@ -30,7 +30,7 @@ public interface Authorizer {
     }
 
     /** Returns a hint to append to a refusal's message, such as "the token has no scope …", or null. */
-    default @Nullable String refusalHint(AccessCheck deniedCheck) {
+    default @Nullable String refusalHint(AccessCheck denied) {
         return null;
     }
 }

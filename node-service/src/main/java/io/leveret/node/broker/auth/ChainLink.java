@@ -11,10 +11,8 @@ public record ChainLink(String authn, String authz) {
 
     /** Parses the format of {@link #toString}. */
     public static ChainLink parse(String text) {
-        int plusIndex = text.indexOf('+');
-        return plusIndex < 0
-                ? new ChainLink(text, text)
-                : new ChainLink(text.substring(0, plusIndex), text.substring(plusIndex + 1));
+        int plus = text.indexOf('+');
+        return plus < 0 ? new ChainLink(text, text) : new ChainLink(text.substring(0, plus), text.substring(plus + 1));
     }
 
     /** Returns whether the login secret is a token, which identifies its user and can be renewed. */

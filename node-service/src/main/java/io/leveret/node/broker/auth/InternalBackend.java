@@ -24,12 +24,12 @@ final class InternalBackend implements AuthBackend {
 
     private final Permissions permissions;
     private final Definitions definitions;
-    private final Executor hashingExecutor;
+    private final Executor hasher;
 
-    InternalBackend(Permissions permissions, Executor hashingExecutor) {
+    InternalBackend(Permissions permissions, Executor hasher) {
         this.permissions = permissions;
         this.definitions = permissions.definitions();
-        this.hashingExecutor = hashingExecutor;
+        this.hasher = hasher;
     }
 
     static Account account(UserName user) {
@@ -46,7 +46,7 @@ final class InternalBackend implements AuthBackend {
     public CompletionStage<LoginResult> authenticate(String user, byte @Nullable [] password, Consumer<String> notes) {
         try {
             UserDefinition definition = findUser(definitions.image(), user);
-            return verifyPassword(definition, password)
+            return verify(definition, password)
                     .thenCompose(result -> result instanceof LoginResult.Accepted
                             ? CompletableFuture.completedFuture(result)
                             : recheckWhenCurrent(user, password, definition, result));
@@ -72,31 +72,29 @@ final class InternalBackend implements AuthBackend {
                     UserDefinition current = findUser(image, user);
                     return Objects.equals(current, previous)
                             ? CompletableFuture.completedFuture(refusal)
-                            : verifyPassword(current, password);
+                            : verify(current, password);
                 })
                 .exceptionally(error -> refusal);
     }
 
-    private CompletableFuture<LoginResult> verifyPassword(
-            @Nullable UserDefinition definition, byte @Nullable [] password) {
+    private CompletableFuture<LoginResult> verify(@Nullable UserDefinition user, byte @Nullable [] password) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    if (definition == null) {
+                    if (user == null) {
                         return UNKNOWN_USER;
                     }
                     return password == null
-                                    || PasswordHash.matches(
-                                            definition.passwordHash(), definition.hashingAlgorithm(), password)
-                            ? new LoginResult.Accepted(account(definition.name()))
+                                    || PasswordHash.matches(user.passwordHash(), user.hashingAlgorithm(), password)
+                            ? new LoginResult.Accepted(account(user.name()))
                             : WRONG_PASSWORD;
                 },
-                hashingExecutor);
+                hasher);
     }
 
     static @Nullable UserDefinition findUser(DefinitionsImage image, String user) {
         try {
             return image.user(new UserName(user));
-        } catch (IllegalArgumentException invalidName) {
+        } catch (IllegalArgumentException e) {
             return null;
         }
     }

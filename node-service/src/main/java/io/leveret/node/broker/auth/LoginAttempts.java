@@ -55,11 +55,11 @@ public final class LoginAttempts {
     public record Row(@Nullable String address, @Nullable String user, String protocol, long succeeded, long failed) {}
 
     /** @param user empty if the attempt had no user name */
-    public synchronized void recordAttempt(String protocol, InetAddress clientAddress, String user, boolean isSuccess) {
+    public synchronized void recordAttempt(String protocol, InetAddress address, String user, boolean isSuccess) {
         String name = user.length() > MAX_NAME_LENGTH ? user.substring(0, MAX_NAME_LENGTH) : user;
         byProtocol.computeIfAbsent(protocol, key -> new Counts()).add(isSuccess);
         if (tracksSources) {
-            bySource.computeIfAbsent(new Source(clientAddress.getHostAddress(), name, protocol), key -> new Counts())
+            bySource.computeIfAbsent(new Source(address.getHostAddress(), name, protocol), key -> new Counts())
                     .add(isSuccess);
         }
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * and the first that accepts the login determines all its permissions. Steps run one at a time, on arbitrary threads.
  */
 public final class LoginChain {
-    private static final LoginResult LOOPBACK_ONLY_REFUSAL =
+    private static final LoginResult LOOPBACK_ONLY =
             new LoginResult.Refused("this user may log in only from the node's own machine (loopback_users)");
 
     private final Attempt attempt;
@@ -32,7 +32,7 @@ public final class LoginChain {
     private final List<Step> steps = new ArrayList<>();
 
     /** @param password null if the client was authenticated by its certificate */
-    public record Attempt(String user, byte @Nullable [] password, InetAddress clientAddress) {
+    public record Attempt(String user, byte @Nullable [] password, InetAddress address) {
         @Override
         public String toString() {
             return "Attempt[" + user + "]";
@@ -79,14 +79,14 @@ public final class LoginChain {
     }
 
     private CompletionStage<Verdict> tryLink(ChainLink link) {
-        return runStep(link.authn(), true, notes -> authenticate(link, notes)).thenCompose(authnResult -> {
-            if (!(authnResult instanceof LoginResult.Accepted authenticated)) {
+        return runStep(link.authn(), true, notes -> authenticate(link, notes)).thenCompose(result -> {
+            if (!(result instanceof LoginResult.Accepted authenticated)) {
                 return completeWith(null);
             }
-            Account authnAccount = authenticated.account();
+            Account authn = authenticated.account();
             return link.authn().equals(link.authz())
-                    ? completeWith(createLogin(link, authnAccount, authnAccount))
-                    : authorize(link, authnAccount);
+                    ? completeWith(createLogin(link, authn, authn))
+                    : authorize(link, authn);
         });
     }
 
@@ -96,16 +96,16 @@ public final class LoginChain {
         if (!link.usesTokens()) {
             if (attempt.user().isEmpty()) {
                 return CompletableFuture.completedFuture(new LoginResult.Refused("the user name is empty"));
-            } else if (violatesLoopbackRule(backend, attempt.user())) {
-                return CompletableFuture.completedFuture(LOOPBACK_ONLY_REFUSAL);
+            } else if (violatesLoopback(backend, attempt.user())) {
+                return CompletableFuture.completedFuture(LOOPBACK_ONLY);
             }
         }
         return backends.apply(backend)
                 .authenticate(attempt.user(), attempt.password(), notes)
                 .thenApply(result -> result instanceof LoginResult.Accepted accepted
-                                && violatesLoopbackRule(
+                                && violatesLoopback(
                                         backend, accepted.account().name().value())
-                        ? LOOPBACK_ONLY_REFUSAL
+                        ? LOOPBACK_ONLY
                         : result);
     }
 
@@ -113,8 +113,8 @@ public final class LoginChain {
      * Returns whether a loopback-only user is connecting remotely. For LDAP, which accepts other spellings of a name,
      * the comparison is normalized.
      */
-    private boolean violatesLoopbackRule(String backend, String user) {
-        return !attempt.clientAddress().isLoopbackAddress()
+    private boolean violatesLoopback(String backend, String user) {
+        return !attempt.address().isLoopbackAddress()
                 && (loopbackUsers.contains(user)
                         || (BackendType.of(backend).normalizesNames
                                 && loopbackUsers.stream()
@@ -122,50 +122,48 @@ public final class LoginChain {
                                                 .strip()::equalsIgnoreCase)));
     }
 
-    private CompletionStage<Verdict> authorize(ChainLink link, Account authnAccount) {
+    private CompletionStage<Verdict> authorize(ChainLink link, Account authn) {
         AuthBackend backend = backends.apply(link.authz());
         return runStep(
                         link.authz(),
                         false,
-                        notes -> backend.authorize(authnAccount.name().value(), attempt.password(), notes))
-                .thenCompose(authzResult -> completeWith(
-                        authzResult instanceof LoginResult.Accepted accepted
-                                ? createLogin(link, authnAccount, accepted.account())
+                        notes -> backend.authorize(authn.name().value(), attempt.password(), notes))
+                .thenCompose(result -> completeWith(
+                        result instanceof LoginResult.Accepted accepted
+                                ? createLogin(link, authn, accepted.account())
                                 : null));
     }
 
-    private Login createLogin(ChainLink link, Account authnAccount, Account authzAccount) {
+    private Login createLogin(ChainLink link, Account authn, Account authz) {
         if (link.equals(ChainLink.INTERNAL)) {
-            return new Login(authnAccount.name());
+            return new Login(authn.name());
         }
         UserDefinition internalUser = link.authn().equals(AuthBackend.INTERNAL)
-                ? permissions.definitions().image().user(authnAccount.name())
+                ? permissions.definitions().image().user(authn.name())
                 : null;
         List<String> tags = Stream.concat(
-                        (internalUser == null ? authnAccount.tags() : internalUser.tags()).stream(),
-                        authzAccount.tags().stream())
+                        (internalUser == null ? authn.tags() : internalUser.tags()).stream(), authz.tags().stream())
                 .distinct()
                 .toList();
-        long expiry = Math.min(authnAccount.expiresAtMillis(), authzAccount.expiresAtMillis());
+        long expiry = Math.min(authn.expiresAtMillis(), authz.expiresAtMillis());
         return new Login(
                 link,
-                new Account(authnAccount.name(), tags, expiry, authzAccount.state()),
-                attempt.clientAddress().getHostAddress());
+                new Account(authn.name(), tags, expiry, authz.state()),
+                attempt.address().getHostAddress());
     }
 
     private CompletionStage<LoginResult> runStep(
-            String backend, boolean isAuthentication, Function<Consumer<String>, CompletionStage<LoginResult>> call) {
+            String backend, boolean isAuthn, Function<Consumer<String>, CompletionStage<LoginResult>> call) {
         List<String> notes = new CopyOnWriteArrayList<>();
         return call.apply(collectsNotes ? notes::add : ResilientAuthBackend.NO_NOTES)
-                .handle((response, thrown) -> {
+                .handle((result, error) -> {
                     Step step;
-                    if (thrown == null) {
-                        step = new Step(backend, isAuthentication, response, null, notes);
-                    } else if (Causes.unwrap(thrown) instanceof BackendUnavailableException outage) {
-                        step = new Step(
-                                backend, isAuthentication, new LoginResult.Refused(outage.reason()), outage, notes);
+                    if (error == null) {
+                        step = new Step(backend, isAuthn, result, null, notes);
+                    } else if (Causes.unwrap(error) instanceof BackendUnavailableException outage) {
+                        step = new Step(backend, isAuthn, new LoginResult.Refused(outage.reason()), outage, notes);
                     } else {
-                        throw new CompletionException(Causes.unwrap(thrown));
+                        throw new CompletionException(Causes.unwrap(error));
                     }
                     steps.add(step);
                     return step.result();

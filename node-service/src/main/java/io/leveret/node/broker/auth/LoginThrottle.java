@@ -50,23 +50,21 @@ public final class LoginThrottle {
     private static final int MAX_USER_LENGTH = 255;
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final Map<Source, Attempts> failedSources = new LruMap<>();
-    private final Map<Source, Boolean> trustedSources = new LruMap<>();
+    private final Map<Source, Attempts> failed = new LruMap<>();
+    private final Map<Source, Boolean> trusted = new LruMap<>();
     private final Map<String, Integer> delayedByNetwork = new HashMap<>();
     private int delayedCount;
 
     /** A user, or all users, at an address or IPv6 network. */
     private record Source(String user, String network) {
-        static Source of(String user, InetAddress clientAddress) {
+        static Source of(String user, InetAddress address) {
             return new Source(
-                    user.length() > MAX_USER_LENGTH ? user.substring(0, MAX_USER_LENGTH) : user,
-                    networkOf(clientAddress));
+                    user.length() > MAX_USER_LENGTH ? user.substring(0, MAX_USER_LENGTH) : user, networkOf(address));
         }
 
         static String networkOf(InetAddress address) {
-            byte[] addressBytes = address.getAddress();
-            return Arrays.toString(
-                    address instanceof Inet6Address ? Arrays.copyOf(addressBytes, IPV6_NETWORK_BYTES) : addressBytes);
+            byte[] bytes = address.getAddress();
+            return Arrays.toString(address instanceof Inet6Address ? Arrays.copyOf(bytes, IPV6_NETWORK_BYTES) : bytes);
         }
     }
 
@@ -113,12 +111,12 @@ public final class LoginThrottle {
     }
 
     /** Returns whether a password of this user from this address may be checked now, and counts it if rate-limited. */
-    public synchronized boolean tryAcquireCheck(String user, InetAddress clientAddress, long nowNanos) {
-        Source source = Source.of(user, clientAddress);
-        Attempts attempts = failedSources.get(source);
+    public synchronized boolean tryAcquireCheck(String user, InetAddress address, long nowNanos) {
+        Source source = Source.of(user, address);
+        Attempts attempts = failed.get(source);
         if (attempts == null
                 || attempts.failures.valueAt(nowNanos) < RATE_LIMIT_THRESHOLD
-                || trustedSources.containsKey(source)) {
+                || trusted.containsKey(source)) {
             return true;
         }
         if (attempts.checks.valueAt(nowNanos) >= CHECKS_PER_SECOND) {
@@ -129,36 +127,36 @@ public final class LoginThrottle {
     }
 
     /** Records a successful login of the user from this address. */
-    public synchronized void recordSuccess(String user, InetAddress clientAddress) {
-        trustedSources.put(Source.of(user, clientAddress), true);
+    public synchronized void recordSuccess(String user, InetAddress address) {
+        trusted.put(Source.of(user, address), true);
     }
 
     /** Records a failed attempt. {@code user} is empty if the attempt had no user name. */
-    public synchronized void recordFailure(String user, InetAddress clientAddress, long nowNanos) {
-        attemptsFor(user, clientAddress).failures.increment(nowNanos);
+    public synchronized void recordFailure(String user, InetAddress address, long nowNanos) {
+        attemptsFor(user, address).failures.increment(nowNanos);
         if (!user.equals(ALL_USERS)) {
-            attemptsFor(ALL_USERS, clientAddress).failures.increment(nowNanos);
+            attemptsFor(ALL_USERS, address).failures.increment(nowNanos);
         }
     }
 
-    private Attempts attemptsFor(String user, InetAddress clientAddress) {
-        return failedSources.computeIfAbsent(Source.of(user, clientAddress), source -> new Attempts());
+    private Attempts attemptsFor(String user, InetAddress address) {
+        return failed.computeIfAbsent(Source.of(user, address), source -> new Attempts());
     }
 
     /** Returns the delay to add to the usual one before responding to a failed login. */
-    public synchronized long delayNanos(String user, InetAddress clientAddress, long nowNanos) {
-        double excessFailures = Math.max(
-                attemptsFor(user, clientAddress).failures.valueAt(nowNanos) - FREE_FAILURES,
-                attemptsFor(ALL_USERS, clientAddress).failures.valueAt(nowNanos) - FREE_FAILURES_PER_ADDRESS);
-        return excessFailures <= 0 ? 0 : Math.min(MAX_EXTRA_DELAY_NANOS, (long) (excessFailures * DELAY_STEP_NANOS));
+    public synchronized long delayNanos(String user, InetAddress address, long nowNanos) {
+        double excess = Math.max(
+                attemptsFor(user, address).failures.valueAt(nowNanos) - FREE_FAILURES,
+                attemptsFor(ALL_USERS, address).failures.valueAt(nowNanos) - FREE_FAILURES_PER_ADDRESS);
+        return excess <= 0 ? 0 : Math.min(MAX_EXTRA_DELAY_NANOS, (long) (excess * DELAY_STEP_NANOS));
     }
 
     /**
      * Reserves a slot for a connection whose response is delayed, until {@link #releaseSlot} is called. Returns false
      * if no slot is free, in which case the connection must be closed immediately.
      */
-    public synchronized boolean tryReserveSlot(InetAddress clientAddress) {
-        String network = Source.networkOf(clientAddress);
+    public synchronized boolean tryReserveSlot(InetAddress address) {
+        String network = Source.networkOf(address);
         int networkCount = delayedByNetwork.getOrDefault(network, 0);
         if (networkCount >= MAX_DELAYED_PER_ADDRESS || delayedCount >= MAX_DELAYED_CONNECTIONS) {
             return false;
@@ -169,8 +167,8 @@ public final class LoginThrottle {
     }
 
     /** Releases a slot when the delay has elapsed or the client has disconnected. */
-    public synchronized void releaseSlot(InetAddress clientAddress) {
-        String network = Source.networkOf(clientAddress);
+    public synchronized void releaseSlot(InetAddress address) {
+        String network = Source.networkOf(address);
         int networkCount = delayedByNetwork.getOrDefault(network, 0);
         if (networkCount == 0) {
             throw new IllegalStateException("released more often than held");

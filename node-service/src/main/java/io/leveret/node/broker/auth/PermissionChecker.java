@@ -175,21 +175,21 @@ public final class PermissionChecker {
      *     already exists, the declaration changes nothing and is allowed regardless.
      */
     public @Nullable AccessRefusedException checkDeclareQueue(
-            QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
+            QueueName queue, Map<String, ? extends @Nullable Object> args) {
         QueueName declared = new QueueName(queue.vhost(), withoutLineBreaks(queue.value()));
         check(Permission.CONFIGURE, declared);
-        return arguments.get(DEAD_LETTER_EXCHANGE) instanceof String linkedExchange
-                ? checkLinkedExchange(queue.vhost(), linkedExchange, () -> check(Permission.READ, declared))
+        return args.get(DEAD_LETTER_EXCHANGE) instanceof String target
+                ? checkLinkedExchange(queue.vhost(), target, () -> check(Permission.READ, declared))
                 : null;
     }
 
     /** Checks an exchange declaration. The result is as for {@link #checkDeclareQueue}. */
     public @Nullable AccessRefusedException checkDeclareExchange(
-            ExchangeName exchange, Map<String, ? extends @Nullable Object> arguments) {
+            ExchangeName exchange, Map<String, ? extends @Nullable Object> args) {
         ExchangeName declared = new ExchangeName(exchange.vhost(), withoutLineBreaks(exchange.value()));
         check(Permission.CONFIGURE, declared);
-        return arguments.get(ALTERNATE_EXCHANGE) instanceof String linkedExchange
-                ? checkLinkedExchange(exchange.vhost(), linkedExchange, () -> check(Permission.READ, declared))
+        return args.get(ALTERNATE_EXCHANGE) instanceof String target
+                ? checkLinkedExchange(exchange.vhost(), target, () -> check(Permission.READ, declared))
                 : null;
     }
 
@@ -265,17 +265,17 @@ public final class PermissionChecker {
         if (principal == null || !needsTopicCheck(exchange)) {
             return;
         }
-        AccessCheck accessCheck = AccessCheck.topic(exchange.vhost(), exchange.value(), permission, key);
-        if (principal.decisionCache() != null
+        AccessCheck check = AccessCheck.topic(exchange.vhost(), exchange.value(), permission, key);
+        if (principal.cache() != null
                 && image().exchange(exchange) == null
                 && awaitedExchanges.size() < MAX_AWAITED_EXCHANGES
                 && awaitedExchanges.add(exchange)) {
             // Another node may have just declared the exchange, with a type other than topic.
             await(new AuthorizationPendingException(
-                    permissions.definitions().fetchLatest().<Void>handle((image, thrown) -> null)));
+                    permissions.definitions().fetchLatest().<Void>handle((image, error) -> null)));
             checkTopic(permission, exchange, key);
         } else {
-            check(principal, accessCheck);
+            check(principal, check);
         }
     }
 
@@ -322,17 +322,17 @@ public final class PermissionChecker {
         }
     }
 
-    private void check(Subject principal, AccessCheck accessCheck) {
-        if (!allows(accessCheck)) {
-            boolean isExchangeMissing = accessCheck.kind() == AccessCheck.Kind.TOPIC
+    private void check(Subject principal, AccessCheck check) {
+        if (!allows(check)) {
+            boolean isExchangeMissing = check.kind() == AccessCheck.Kind.TOPIC
                     && !principal.login().isInternal()
-                    && image().exchange(new ExchangeName(accessCheck.vhost(), accessCheck.name())) == null;
+                    && image().exchange(new ExchangeName(check.vhost(), check.name())) == null;
             throw refusal(
                     principal,
-                    accessCheck.describe(),
+                    check.describe(),
                     isExchangeMissing
                             ? "the exchange does not exist"
-                            : principal.authorizer().refusalHint(accessCheck));
+                            : principal.authorizer().refusalHint(check));
         }
     }
 
@@ -340,19 +340,19 @@ public final class PermissionChecker {
      * Returns the backend's decision, ignoring the rules for internal queues and passive vhosts. A refusal is only
      * thrown for an outage.
      */
-    public boolean allows(AccessCheck accessCheck) {
+    public boolean allows(AccessCheck check) {
         while (true) {
             Subject principal = subject;
             if (principal == null || principal.isExpired().getAsBoolean()) {
                 return principal == null;
             }
             try {
-                return principal.allows(accessCheck);
+                return principal.allows(check);
             } catch (AuthorizationPendingException pending) {
                 await(pending);
             } catch (BackendUnavailableException outage) {
                 throw new AccessRefusedException(
-                        accessCheck.describe(), principal.login().user(), outage.getMessage(), outage);
+                        check.describe(), principal.login().user(), outage.getMessage(), outage);
             }
         }
     }

@@ -27,9 +27,8 @@ public final class Permissions {
     private static final int MAX_CACHED_DECISIONS = 50_000;
 
     private final Definitions definitions;
-    private final Map<PermissionDefinition, CompiledPermission> permissionCache = new ConcurrentHashMap<>();
-    private final Map<TopicPermissionDefinition, CompiledTopicPermission> topicPermissionCache =
-            new ConcurrentHashMap<>();
+    private final Map<PermissionDefinition, CompiledPermission> cache = new ConcurrentHashMap<>();
+    private final Map<TopicPermissionDefinition, CompiledTopic> topicCache = new ConcurrentHashMap<>();
     private final AtomicInteger decisionCount = new AtomicInteger();
 
     public Permissions(Definitions definitions) {
@@ -42,13 +41,13 @@ public final class Permissions {
     }
 
     private void clearCaches() {
-        permissionCache.clear();
-        topicPermissionCache.clear();
+        cache.clear();
+        topicCache.clear();
         decisionCount.set(0);
     }
 
     int cachedDecisionCount() {
-        return permissionCache.values().stream()
+        return cache.values().stream()
                 .mapToInt(permission -> permission.decisions.size())
                 .sum();
     }
@@ -102,12 +101,12 @@ public final class Permissions {
         if (topic == null || permission == Permission.CONFIGURE) {
             return true;
         }
-        CompiledTopicPermission compiled = topicPermissionCache.get(topic);
+        CompiledTopic compiled = topicCache.get(topic);
         if (compiled == null) {
-            if (topicPermissionCache.size() >= MAX_CACHED_PERMISSIONS) {
-                topicPermissionCache.clear();
+            if (topicCache.size() >= MAX_CACHED_PERMISSIONS) {
+                topicCache.clear();
             }
-            compiled = topicPermissionCache.computeIfAbsent(topic, CompiledTopicPermission::new);
+            compiled = topicCache.computeIfAbsent(topic, CompiledTopic::new);
         }
         return matches(permission == Permission.WRITE ? compiled.write() : compiled.read(), routingKey);
     }
@@ -117,12 +116,12 @@ public final class Permissions {
         if (definition == null) {
             return false;
         }
-        CompiledPermission compiled = permissionCache.get(definition);
+        CompiledPermission compiled = cache.get(definition);
         if (compiled == null) {
-            if (permissionCache.size() >= MAX_CACHED_PERMISSIONS) {
-                permissionCache.clear();
+            if (cache.size() >= MAX_CACHED_PERMISSIONS) {
+                cache.clear();
             }
-            compiled = permissionCache.computeIfAbsent(definition, CompiledPermission::new);
+            compiled = cache.computeIfAbsent(definition, CompiledPermission::new);
         }
         return compiled.allows(permission, name);
     }
@@ -166,9 +165,9 @@ public final class Permissions {
     }
 
     /** A topic permission with compiled patterns. It has no cache, because there may be any number of routing keys. */
-    private record CompiledTopicPermission(
+    private record CompiledTopic(
             @Nullable BoundedPattern write, @Nullable BoundedPattern read) {
-        CompiledTopicPermission(TopicPermissionDefinition topic) {
+        CompiledTopic(TopicPermissionDefinition topic) {
             this(expandAndCompile(topic, topic.write()), expandAndCompile(topic, topic.read()));
         }
 

@@ -13,10 +13,10 @@ import java.util.function.Supplier;
 
 /**
  * Coalesces identical in-flight requests to a backend, and caches the responses. Failures are never cached.
- * Thread-safe. Bound: {@link #MAX_CACHE_ENTRIES} responses; each backend limits its own requests in flight.
+ * Thread-safe. Bound: {@link #MAX_ENTRIES} responses; each backend limits its own requests in flight.
  */
 final class RequestCoalescer<K, V> {
-    private static final int MAX_CACHE_ENTRIES = 20_000;
+    private static final int MAX_ENTRIES = 20_000;
 
     private final long ttlNanos;
     private final Predicate<V> isCacheable;
@@ -39,26 +39,26 @@ final class RequestCoalescer<K, V> {
         CompletableFuture<V> future = new CompletableFuture<>();
         synchronized (this) {
             evictExpired();
-            CacheEntry<V> cacheEntry = cache.get(key);
-            if (cacheEntry != null) {
-                return CompletableFuture.completedFuture(cacheEntry.response());
+            CacheEntry<V> cached = cache.get(key);
+            if (cached != null) {
+                return CompletableFuture.completedFuture(cached.response());
             }
             CompletableFuture<V> existing = inFlight.putIfAbsent(key, future);
             if (existing != null) {
                 return existing;
             }
         }
-        request.get().whenComplete((response, thrown) -> {
+        request.get().whenComplete((response, error) -> {
             synchronized (this) {
                 inFlight.remove(key);
-                if (thrown == null && ttlNanos > 0 && isCacheable.test(response)) {
+                if (error == null && ttlNanos > 0 && isCacheable.test(response)) {
                     cache.put(key, new CacheEntry<>(response, clock.nanoTime()));
                 }
             }
-            if (thrown == null) {
+            if (error == null) {
                 future.complete(response);
             } else {
-                future.completeExceptionally(thrown);
+                future.completeExceptionally(error);
             }
         });
         return future;
@@ -66,10 +66,10 @@ final class RequestCoalescer<K, V> {
 
     synchronized void evictExpired() {
         long now = clock.nanoTime();
-        Iterator<CacheEntry<V>> oldestFirst = cache.values().iterator();
-        while (oldestFirst.hasNext()
-                && (now - oldestFirst.next().cachedAtNanos() >= ttlNanos || cache.size() > MAX_CACHE_ENTRIES)) {
-            oldestFirst.remove();
+        Iterator<CacheEntry<V>> iterator = cache.values().iterator();
+        while (iterator.hasNext()
+                && (now - iterator.next().cachedAtNanos() >= ttlNanos || cache.size() > MAX_ENTRIES)) {
+            iterator.remove();
         }
     }
 }

@@ -34,13 +34,13 @@ public final class ResilientAuthBackend implements AuthBackend {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** How long a failed request marks the backend as unhealthy, unless a later request succeeds. */
-    private static final long UNHEALTHY_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long UNHEALTHY_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final AuthBackend backend;
     private final NodeClock clock;
     private final SerialExecutor timer;
     private final RequestCoalescer<LoginKey, LoginResult> logins;
-    private final RequestCoalescer<AccessCheckKey, Boolean> accessChecks;
+    private final RequestCoalescer<CheckKey, Boolean> checks;
     private final RequestCoalescer<String, Boolean> probes;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
@@ -53,7 +53,7 @@ public final class ResilientAuthBackend implements AuthBackend {
 
     private record LoginKey(boolean isAuthentication, String userDigest, String passwordDigest) {}
 
-    private record AccessCheckKey(Account account, AccessCheck check) {}
+    private record CheckKey(Account account, AccessCheck check) {}
 
     private record Failure(String reason, long atNanos) {}
 
@@ -66,7 +66,7 @@ public final class ResilientAuthBackend implements AuthBackend {
                 : Duration.ZERO;
         logins = new RequestCoalescer<>(
                 cacheTime, result -> result instanceof LoginResult.Accepted || settings.cachesRefusals(), clock);
-        accessChecks = new RequestCoalescer<>(cacheTime, isAllowed -> isAllowed || settings.cachesRefusals(), clock);
+        checks = new RequestCoalescer<>(cacheTime, isAllowed -> isAllowed || settings.cachesRefusals(), clock);
         probes = new RequestCoalescer<>(Duration.ZERO, isUp -> false, clock);
     }
 
@@ -81,7 +81,7 @@ public final class ResilientAuthBackend implements AuthBackend {
                 probe();
             }
             logins.evictExpired(); // a cached account may contain a password
-            accessChecks.evictExpired();
+            checks.evictExpired();
             timer.schedule(this::tick, TICK_NANOS);
         }
     }
@@ -102,7 +102,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     }
 
     private CompletionStage<LoginResult> logIn(
-            boolean isAuthentication, String user, byte @Nullable [] password, Consumer<String> notes) {
+            boolean isAuthn, String user, byte @Nullable [] password, Consumer<String> notes) {
         if (password != null && password.length > Credentials.SECRET_BYTES_MAX) {
             return CompletableFuture.completedFuture(new LoginResult.Refused(
                     "the password or token is longer than " + Credentials.SECRET_BYTES_MAX + " bytes"));
@@ -110,13 +110,11 @@ public final class ResilientAuthBackend implements AuthBackend {
         return request(
                 logins,
                 new LoginKey(
-                        isAuthentication,
+                        isAuthn,
                         ControlSignature.digest(user.getBytes(StandardCharsets.UTF_8)),
                         password == null ? "" : ControlSignature.digest(password)),
                 notes,
-                () -> isAuthentication
-                        ? backend.authenticate(user, password, notes)
-                        : backend.authorize(user, password, notes));
+                () -> isAuthn ? backend.authenticate(user, password, notes) : backend.authorize(user, password, notes));
     }
 
     @Override
@@ -131,10 +129,7 @@ public final class ResilientAuthBackend implements AuthBackend {
                 ? AccessCheck.vhost(check.vhost(), "")
                 : check;
         return request(
-                accessChecks,
-                new AccessCheckKey(account, normalized),
-                notes,
-                () -> authorizer.checkRemotely(normalized, notes));
+                checks, new CheckKey(account, normalized), notes, () -> authorizer.checkRemotely(normalized, notes));
     }
 
     private <K, V> CompletionStage<V> request(
@@ -146,21 +141,21 @@ public final class ResilientAuthBackend implements AuthBackend {
             BackendUnavailableException currentOutage = backend.worksOffline() || !isProbeSlow ? null : outage;
             requests.increment();
             return (currentOutage == null ? withTimeout(call) : CompletableFuture.<V>failedFuture(currentOutage))
-                    .whenComplete((response, thrown) -> {
-                        if (thrown != null) {
+                    .whenComplete((response, error) -> {
+                        if (error != null) {
                             failures.increment();
                         }
                         if (currentOutage == null) {
-                            recordResult(thrown);
+                            recordResult(error);
                         }
                     });
         });
     }
 
-    private void recordResult(@Nullable Throwable thrown) {
+    private void recordResult(@Nullable Throwable error) {
         Failure previous = lastFailure;
-        lastFailure = thrown == null ? null : new Failure(toUnavailable(thrown).reason(), clock.nanoTime());
-        if (thrown != null && (previous == null || clock.nanoTime() - lastProbeNanos >= TICK_NANOS)) {
+        lastFailure = error == null ? null : new Failure(toUnavailable(error).reason(), clock.nanoTime());
+        if (error != null && (previous == null || clock.nanoTime() - lastProbeNanos >= TICK_NANOS)) {
             probe();
         }
     }
@@ -170,14 +165,14 @@ public final class ResilientAuthBackend implements AuthBackend {
     public CompletionStage<Void> probe() {
         return probes.get("", () -> {
                     lastProbeNanos = clock.nanoTime();
-                    return withTimeout(backend::probe).handle((ignored, thrown) -> onProbeCompleted(thrown));
+                    return withTimeout(backend::probe).handle((ignored, error) -> onProbeCompleted(error));
                 })
                 .thenAccept(isUp -> {});
     }
 
-    private boolean onProbeCompleted(@Nullable Throwable thrown) {
+    private boolean onProbeCompleted(@Nullable Throwable error) {
         BackendUnavailableException previous = outage;
-        BackendUnavailableException newOutage = thrown == null ? null : toUnavailable(thrown);
+        BackendUnavailableException newOutage = error == null ? null : toUnavailable(error);
         if (previous != null && newOutage == null) {
             lastFailure = null;
             LOG.info("the authentication backend '{}' is available again", name());
@@ -198,12 +193,12 @@ public final class ResilientAuthBackend implements AuthBackend {
                 () -> result.completeExceptionally(
                         new BackendUnavailableException(name(), Causes.timedOut("request", timeout))),
                 timeout.toNanos() + TICK_NANOS / 4);
-        CompletableFuture.allOf().thenCompose(ignored -> call.get()).whenComplete((response, thrown) -> {
+        CompletableFuture.allOf().thenCompose(ignored -> call.get()).whenComplete((response, error) -> {
             deadline.cancel();
-            if (thrown == null) {
+            if (error == null) {
                 result.complete(response);
             } else {
-                result.completeExceptionally(toUnavailable(thrown));
+                result.completeExceptionally(toUnavailable(error));
             }
         });
         return result;
@@ -213,8 +208,8 @@ public final class ResilientAuthBackend implements AuthBackend {
      * Converts a failure. The message of an unexpected exception may quote a secret, so only its class and location are
      * reported.
      */
-    private BackendUnavailableException toUnavailable(Throwable thrown) {
-        Throwable cause = Causes.unwrap(thrown);
+    private BackendUnavailableException toUnavailable(Throwable error) {
+        Throwable cause = Causes.unwrap(error);
         if (cause instanceof BackendUnavailableException unavailable) {
             return unavailable;
         }
@@ -230,7 +225,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         if (currentOutage != null) {
             return currentOutage.reason();
         }
-        return failure != null && clock.nanoTime() - failure.atNanos() < UNHEALTHY_AFTER_FAILURE_NANOS
+        return failure != null && clock.nanoTime() - failure.atNanos() < UNHEALTHY_NANOS
                 ? "its last request failed: " + failure.reason()
                 : null;
     }

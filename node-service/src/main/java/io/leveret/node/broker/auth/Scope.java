@@ -35,7 +35,7 @@ public record Scope(
                                     Glob.parse(segments[0]),
                                     Glob.parse(segments[1]),
                                     segments.length == 2 ? null : Glob.parse(segments[2]));
-                } catch (IllegalArgumentException invalidEscape) {
+                } catch (IllegalArgumentException e) {
                     return null;
                 }
             }
@@ -43,9 +43,9 @@ public record Scope(
         return null;
     }
 
-    public static boolean anyAllows(List<Scope> scopes, AccessCheck accessCheck) {
+    public static boolean anyAllows(List<Scope> scopes, AccessCheck check) {
         for (int i = 0; i < scopes.size(); i++) {
-            if (scopes.get(i).allows(accessCheck)) {
+            if (scopes.get(i).allows(check)) {
                 return true;
             }
         }
@@ -56,15 +56,15 @@ public record Scope(
      * Returns whether this scope allows the access. Any scope grants access to its vhosts, and a name matches both
      * queues and exchanges.
      */
-    public boolean allows(AccessCheck accessCheck) {
-        if (!vhost.matches(accessCheck.vhost().value())) {
+    public boolean allows(AccessCheck check) {
+        if (!vhost.matches(check.vhost().value())) {
             return false;
         }
-        return accessCheck.kind() == AccessCheck.Kind.VHOST
-                || (permission == accessCheck.permission()
-                        && name.matches(accessCheck.name())
-                        && (accessCheck.kind() != AccessCheck.Kind.TOPIC
-                                || (key != null && key.matches(accessCheck.routingKey()))));
+        return check.kind() == AccessCheck.Kind.VHOST
+                || (permission == check.permission()
+                        && name.matches(check.name())
+                        && (check.kind() != AccessCheck.Kind.TOPIC
+                                || (key != null && key.matches(check.routingKey()))));
     }
 
     /** Returns a copy that is restricted to the given vhost. */
@@ -89,7 +89,7 @@ public record Scope(
         /** @throws IllegalArgumentException for invalid percent-encoding */
         public static Glob parse(String text) {
             return new Glob(Stream.of(text.split("\\*", -1))
-                    .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
+                    .map(part -> URLDecoder.decode(part, StandardCharsets.UTF_8))
                     .toList());
         }
 
@@ -104,11 +104,11 @@ public record Scope(
                 if (segment.isEmpty() && i == literals.size() - 1) {
                     return true;
                 }
-                int matchIndex = position == text.length() ? -1 : text.indexOf(segment, position);
-                if (matchIndex < 0) {
+                int index = position == text.length() ? -1 : text.indexOf(segment, position);
+                if (index < 0) {
                     return false;
                 }
-                position = matchIndex + segment.length();
+                position = index + segment.length();
             }
             return position == text.length();
         }
@@ -116,7 +116,7 @@ public record Scope(
         @Override
         public String toString() {
             return literals.stream()
-                    .map(each -> PercentEncoding.encode(each).replace("*", "%2A"))
+                    .map(part -> PercentEncoding.encode(part).replace("*", "%2A"))
                     .collect(Collectors.joining("*"));
         }
     }

@@ -30,19 +30,18 @@ public final class StoredGrantAuthorizer implements Authorizer {
 
     private static List<Scope> parseScopes(Creator.Grant grant, AccessCheck.Kind kind) {
         return grant.scopes().stream()
-                .map(each -> Scope.parse(each.replaceFirst("^" + prefix(kind), "")))
+                .map(scope -> Scope.parse(scope.replaceFirst("^" + prefix(kind), "")))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
     @Override
-    public Boolean checkLocally(AccessCheck accessCheck) {
-        return Scope.anyAllows(
-                accessCheck.kind() == AccessCheck.Kind.QUEUE ? queueScopes : exchangeScopes, accessCheck);
+    public Boolean checkLocally(AccessCheck check) {
+        return Scope.anyAllows(check.kind() == AccessCheck.Kind.QUEUE ? queueScopes : exchangeScopes, check);
     }
 
     @Override
-    public String refusalHint(AccessCheck deniedCheck) {
+    public String refusalHint(AccessCheck denied) {
         return "this exceeds the permissions that '" + backend + "' gave when the parameter was saved";
     }
 }

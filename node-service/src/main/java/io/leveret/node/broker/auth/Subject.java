@@ -9,10 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The principal whose permissions {@link PermissionChecker} checks: a login, or a bridge's stored creator. Thread-safe.
  *
- * @param decisionCache null if {@code authorizer} never needs a server
+ * @param cache null if {@code authorizer} never needs a server
  */
-record Subject(
-        Login login, Authorizer authorizer, @Nullable AccessDecisionCache decisionCache, BooleanSupplier isExpired) {
+record Subject(Login login, Authorizer authorizer, @Nullable AccessDecisionCache cache, BooleanSupplier isExpired) {
     static Subject ofInternalUser(Permissions permissions, UserName user) {
         return new Subject(new Login(user), permissions.authorizerFor(user), null, () -> false);
     }
@@ -36,14 +35,14 @@ record Subject(
     }
 
     /** Returns the decision, or throws like {@link AccessDecisionCache#allows}. */
-    boolean allows(AccessCheck accessCheck) {
-        Boolean decision = authorizer.checkLocally(accessCheck);
-        return decision == null ? decisionCache != null && decisionCache.allows(accessCheck) : decision;
+    boolean allows(AccessCheck check) {
+        Boolean decision = authorizer.checkLocally(check);
+        return decision == null ? cache != null && cache.allows(check) : decision;
     }
 
-    void prefetch(AccessCheck accessCheck) {
-        if (decisionCache != null && authorizer.checkLocally(accessCheck) == null) {
-            decisionCache.prefetch(accessCheck);
+    void prefetch(AccessCheck check) {
+        if (cache != null && authorizer.checkLocally(check) == null) {
+            cache.prefetch(check);
         }
     }
 }

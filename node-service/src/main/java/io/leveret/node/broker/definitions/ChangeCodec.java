@@ -81,9 +81,9 @@ public final class ChangeCodec {
             writeGlobal(out, InternalStateCodec.encode(release));
         } else if (change instanceof DefinitionChange.SetMigration migration) {
             writeGlobal(out, InternalStateCodec.encode(migration));
-        } else if (change instanceof DefinitionChange.SetReplication setReplication) {
+        } else if (change instanceof DefinitionChange.SetReplication set) {
             out.putByte(PUT_PARAMETER);
-            DefinitionCodec.write(out, InternalStateCodec.encode(setReplication.vhost(), setReplication.replication()));
+            DefinitionCodec.write(out, InternalStateCodec.encode(set.vhost(), set.replication()));
         } else {
             writeSettings(out, (DefinitionChange.SetVhostSettings) change);
         }
@@ -101,7 +101,7 @@ public final class ChangeCodec {
         VhostSettings settings = change.settings();
         if (settings == null) {
             out.putByte(DELETE_PARAMETER);
-            writeVhostAndName(out, change.vhost(), ReservedNames.SETTINGS_COMPONENT);
+            writeName(out, change.vhost(), ReservedNames.SETTINGS_COMPONENT);
             out.putText(ReservedNames.SETTINGS);
         } else {
             out.putByte(PUT_PARAMETER);
@@ -212,7 +212,7 @@ public final class ChangeCodec {
         register(
                 21,
                 DeletePolicy.class,
-                (out, change) -> writeVhostAndName(out, change.vhost(), change.name()),
+                (out, change) -> writeName(out, change.vhost(), change.name()),
                 in -> new DeletePolicy(readVhostName(in), in.getText()));
         register(
                 22,
@@ -222,7 +222,7 @@ public final class ChangeCodec {
         register(
                 23,
                 DeleteOperatorPolicy.class,
-                (out, change) -> writeVhostAndName(out, change.vhost(), change.name()),
+                (out, change) -> writeName(out, change.vhost(), change.name()),
                 in -> new DeleteOperatorPolicy(readVhostName(in), in.getText()));
         register(
                 PUT_PARAMETER,
@@ -233,7 +233,7 @@ public final class ChangeCodec {
                 DELETE_PARAMETER,
                 DeleteParameter.class,
                 (out, change) -> {
-                    writeVhostAndName(out, change.vhost(), change.component());
+                    writeName(out, change.vhost(), change.component());
                     out.putText(change.name());
                 },
                 in -> InternalStateCodec.decodeDelete(readVhostName(in), in.getText(), in.getText()));
@@ -270,8 +270,7 @@ public final class ChangeCodec {
                 41,
                 DeleteExchange.class,
                 (out, change) -> {
-                    writeVhostAndName(
-                            out, change.exchange().vhost(), change.exchange().value());
+                    writeName(out, change.exchange().vhost(), change.exchange().value());
                     out.putFlag(change.ifUnused());
                 },
                 in -> new DeleteExchange(new ExchangeName(readVhostName(in), in.getText()), in.getFlag()));
@@ -296,17 +295,17 @@ public final class ChangeCodec {
         register(
                 45,
                 DeleteQueue.class,
-                (out, change) -> writeVhostAndName(
-                        out, change.queue().vhost(), change.queue().value()),
+                (out, change) ->
+                        writeName(out, change.queue().vhost(), change.queue().value()),
                 in -> new DeleteQueue(new QueueName(readVhostName(in), in.getText())));
         register(
                 46,
                 DeleteLost.class,
                 (out, change) -> {
                     out.putVarint(change.queues().size());
-                    change.queues().forEach(item -> writeVhostAndName(out, item.vhost(), item.value()));
+                    change.queues().forEach(item -> writeName(out, item.vhost(), item.value()));
                     out.putVarint(change.exchanges().size());
-                    change.exchanges().forEach(item -> writeVhostAndName(out, item.vhost(), item.value()));
+                    change.exchanges().forEach(item -> writeName(out, item.vhost(), item.value()));
                 },
                 in -> new DeleteLost(
                         in.getList(item -> new QueueName(readVhostName(item), item.getText())),
@@ -322,7 +321,7 @@ public final class ChangeCodec {
         return new DefinitionChange.Replicated(vhost, read(in, tag));
     }
 
-    private static void writeVhostAndName(RecordWriter out, VhostName vhost, String name) {
+    private static void writeName(RecordWriter out, VhostName vhost, String name) {
         out.putText(vhost.value());
         out.putText(name);
     }

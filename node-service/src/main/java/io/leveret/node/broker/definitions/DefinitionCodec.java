@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class DefinitionCodec {
 
     /** Marks a creator from an external backend. It is unambiguous, because no user has an empty name. */
-    private static final String EXTERNAL_CREATOR_MARKER = "";
+    private static final String EXTERNAL_MARKER = "";
 
     private DefinitionCodec() {}
 
@@ -116,7 +116,7 @@ final class DefinitionCodec {
         if (creator == null || grant == null) {
             out.putOptionalText(creator == null ? null : creator.name().value());
         } else {
-            out.putOptionalText(EXTERNAL_CREATOR_MARKER);
+            out.putOptionalText(EXTERNAL_MARKER);
             out.putText(creator.name().value());
             out.putText(grant.backend());
             out.putList(grant.tags(), RecordWriter::putText);
@@ -140,7 +140,7 @@ final class DefinitionCodec {
 
     private static @Nullable Creator readCreator(RecordReader in) {
         String name = in.getOptionalText();
-        if (!EXTERNAL_CREATOR_MARKER.equals(name)) {
+        if (!EXTERNAL_MARKER.equals(name)) {
             return name == null ? null : new Creator(new UserName(name));
         }
         return new Creator(

@@ -67,7 +67,7 @@ public record DefinitionsDelta(
     }
 
     private static <T> List<T> concat(
-            List<DefinitionsDelta> deltas, Function<DefinitionsDelta, ? extends Collection<T>> accessor) {
-        return deltas.stream().flatMap(delta -> accessor.apply(delta).stream()).toList();
+            List<DefinitionsDelta> deltas, Function<DefinitionsDelta, ? extends Collection<T>> getter) {
+        return deltas.stream().flatMap(delta -> getter.apply(delta).stream()).toList();
     }
 }

@@ -261,7 +261,7 @@ public final class DefinitionsImage {
     }
 
     static <K extends Comparable<K>, V> TreePMap<K, V> inVhost(
-            TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost) {
-        return byVhost.getOrDefault(vhost, TreePMap.empty());
+            TreePMap<VhostName, TreePMap<K, V>> map, VhostName vhost) {
+        return map.getOrDefault(vhost, TreePMap.empty());
     }
 }

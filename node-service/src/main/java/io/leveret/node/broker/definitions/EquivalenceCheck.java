@@ -43,60 +43,59 @@ public final class EquivalenceCheck {
 
     /** Returns the first difference as the text of a 406 error, or null if there is none. The owner is not compared. */
     public static @Nullable String findDifference(QueueDefinition current, QueueDefinition requested) {
-        String objectSuffix = " for queue " + current.name();
-        String difference = compareFlag("durable", objectSuffix, current.isDurable(), requested.isDurable());
-        if (difference == null) {
-            difference = compareFlag("auto_delete", objectSuffix, current.isAutoDelete(), requested.isAutoDelete());
+        String suffix = " for queue " + current.name();
+        String diff = compareFlag("durable", suffix, current.isDurable(), requested.isDurable());
+        if (diff == null) {
+            diff = compareFlag("auto_delete", suffix, current.isAutoDelete(), requested.isAutoDelete());
         }
-        for (int i = 0; difference == null && i < QUEUE_ARGUMENTS.size(); i++) {
+        for (int i = 0; diff == null && i < QUEUE_ARGUMENTS.size(); i++) {
             if (!current.type().inapplicableArguments().contains(QUEUE_ARGUMENTS.get(i))) {
-                difference = compareArgument(
-                        QUEUE_ARGUMENTS.get(i), objectSuffix, current.arguments(), requested.arguments());
+                diff = compareArg(QUEUE_ARGUMENTS.get(i), suffix, current.arguments(), requested.arguments());
             }
         }
-        return difference;
+        return diff;
     }
 
     /** Returns the first difference as the text of a 406 error, or null if there is none. */
     public static @Nullable String findDifference(ExchangeDefinition current, ExchangeDefinition requested) {
-        String objectSuffix = " for exchange " + current.name();
+        String suffix = " for exchange " + current.name();
         if (!current.type().equals(requested.type())) {
-            return mismatchMessage("type", objectSuffix, requested.type(), current.type());
+            return mismatch("type", suffix, requested.type(), current.type());
         }
-        String difference = compareFlag("durable", objectSuffix, current.isDurable(), requested.isDurable());
-        if (difference == null) {
-            difference = compareFlag("auto_delete", objectSuffix, current.isAutoDelete(), requested.isAutoDelete());
+        String diff = compareFlag("durable", suffix, current.isDurable(), requested.isDurable());
+        if (diff == null) {
+            diff = compareFlag("auto_delete", suffix, current.isAutoDelete(), requested.isAutoDelete());
         }
-        if (difference == null) {
-            difference = compareFlag("internal", objectSuffix, current.isInternal(), requested.isInternal());
+        if (diff == null) {
+            diff = compareFlag("internal", suffix, current.isInternal(), requested.isInternal());
         }
-        return difference != null
-                ? difference
-                : compareArgument("alternate-exchange", objectSuffix, current.arguments(), requested.arguments());
+        return diff != null
+                ? diff
+                : compareArg("alternate-exchange", suffix, current.arguments(), requested.arguments());
     }
 
-    private static @Nullable String compareFlag(String name, String objectSuffix, boolean current, boolean requested) {
+    private static @Nullable String compareFlag(String name, String suffix, boolean current, boolean requested) {
         return current == requested
                 ? null
-                : mismatchMessage(name, objectSuffix, Boolean.toString(requested), Boolean.toString(current));
+                : mismatch(name, suffix, Boolean.toString(requested), Boolean.toString(current));
     }
 
-    private static String mismatchMessage(String name, String objectSuffix, String requested, String current) {
-        return "inequivalent arg '" + name + "'" + objectSuffix + ": received '" + requested + "' but current is '"
-                + current + "'";
+    private static String mismatch(String name, String suffix, String requested, String current) {
+        return "inequivalent arg '" + name + "'" + suffix + ": received '" + requested + "' but current is '" + current
+                + "'";
     }
 
-    private static @Nullable String compareArgument(
-            String name, String objectSuffix, Map<String, Object> current, Map<String, Object> requested) {
+    private static @Nullable String compareArg(
+            String name, String suffix, Map<String, Object> current, Map<String, Object> requested) {
         Object currentValue = current.get(name);
         Object requestedValue = requested.get(name);
         if (isSame(currentValue, requestedValue) || isSameQueueType(name, currentValue, requestedValue)) {
             return null;
         }
         if (currentValue != null && requestedValue != null) {
-            return mismatchMessage(name, objectSuffix, format(requestedValue), format(currentValue));
+            return mismatch(name, suffix, format(requestedValue), format(currentValue));
         }
-        return "inequivalent arg '" + name + "'" + objectSuffix + ": received " + describe(requestedValue)
+        return "inequivalent arg '" + name + "'" + suffix + ": received " + describe(requestedValue)
                 + " but current is " + describe(currentValue);
     }
 

@@ -89,7 +89,7 @@ final class FieldValueCodec {
         } else if (value instanceof List<?> list) {
             out.putByte(LIST);
             out.putVarint(list.size());
-            list.forEach(each -> write(out, each, depth + 1));
+            list.forEach(item -> write(out, item, depth + 1));
         } else if (value instanceof Map<?, ?> map) {
             out.putByte(TABLE);
             writeTable(out, map, depth + 1);

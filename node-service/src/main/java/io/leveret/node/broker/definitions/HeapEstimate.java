@@ -14,12 +14,12 @@ public final class HeapEstimate {
     public static long of(@Nullable Object value) {
         long bytes = OBJECT_BYTES;
         if (value instanceof String text) {
-            bytes += text.chars().allMatch(each -> each <= 0xff) ? text.length() : 2L * text.length();
+            bytes += text.chars().allMatch(item -> item <= 0xff) ? text.length() : 2L * text.length();
         } else if (value instanceof byte[] octets) {
             bytes += octets.length;
         } else if (value instanceof List<?> list) {
-            for (Object each : list) {
-                bytes += of(each);
+            for (Object item : list) {
+                bytes += of(item);
             }
         } else if (value instanceof Map<?, ?> table) {
             for (Map.Entry<?, ?> entry : table.entrySet()) {

@@ -67,17 +67,16 @@ public final class ImageCodec {
         return read(in, DefinitionCodec::readParameterV1);
     }
 
-    private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> parameterReader) {
+    private static DefinitionsImage read(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
         in.expectVersion("definitions of version", VERSION);
         try {
-            return readFields(in, parameterReader);
+            return readFields(in, readParam);
         } catch (IllegalArgumentException e) {
             throw new CodecException("invalid value in a definition", e);
         }
     }
 
-    private static DefinitionsImage readFields(
-            RecordReader in, Function<RecordReader, ParameterDefinition> parameterReader) {
+    private static DefinitionsImage readFields(RecordReader in, Function<RecordReader, ParameterDefinition> readParam) {
         ImageEdit edit = new ImageEdit();
         readEach(in, DefinitionCodec::readVhost, vhost -> edit.vhosts = edit.vhosts.plus(vhost.name(), vhost));
         readEach(in, DefinitionCodec::readUser, user -> edit.users = edit.users.plus(user.name(), user));
@@ -105,7 +104,7 @@ public final class ImageCodec {
                         ImageEdit.plus(edit.operatorPolicies, policy.vhost(), policy.name(), policy));
         readEach(
                 in,
-                parameterReader,
+                readParam,
                 parameter -> InternalStateCodec.decodePut(parameter).perform(edit));
         readEach(
                 in,
@@ -126,7 +125,7 @@ public final class ImageCodec {
             RecordWriter out, TreePMap<VhostName, TreePMap<K, T>> byVhost, BiConsumer<RecordWriter, T> write) {
         out.putList(
                 byVhost.values().stream()
-                        .flatMap(each -> each.values().stream())
+                        .flatMap(inner -> inner.values().stream())
                         .toList(),
                 write);
     }

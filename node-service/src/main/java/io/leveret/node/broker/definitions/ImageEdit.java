@@ -266,12 +266,12 @@ final class ImageEdit {
      * @return false if it exists already
      */
     boolean addBinding(BindingDefinition binding) {
-        TreePSet<BindingDefinition> sourceBindings = bindingsFrom(binding.source());
-        if (sourceBindings.contains(binding)) {
+        TreePSet<BindingDefinition> existing = bindingsFrom(binding.source());
+        if (existing.contains(binding)) {
             return false;
         }
         Target target = Target.of(binding);
-        bySource = bySource.plus(binding.source(), sourceBindings.plus(binding));
+        bySource = bySource.plus(binding.source(), existing.plus(binding));
         byDestination = byDestination.plus(target, bindingsTo(target).plus(binding));
         bindingsAdded.add(binding);
         return true;
@@ -289,40 +289,36 @@ final class ImageEdit {
     }
 
     private boolean dropBinding(BindingDefinition binding) {
-        TreePSet<BindingDefinition> sourceBindings = bindingsFrom(binding.source());
-        if (!sourceBindings.contains(binding)) {
+        TreePSet<BindingDefinition> existing = bindingsFrom(binding.source());
+        if (!existing.contains(binding)) {
             return false;
         }
         Target target = Target.of(binding);
-        TreePSet<BindingDefinition> remainingFromSource = sourceBindings.minus(binding);
-        TreePSet<BindingDefinition> remainingToDestination = bindingsTo(target).minus(binding);
-        bySource = remainingFromSource.isEmpty()
-                ? bySource.minus(binding.source())
-                : bySource.plus(binding.source(), remainingFromSource);
-        byDestination = remainingToDestination.isEmpty()
-                ? byDestination.minus(target)
-                : byDestination.plus(target, remainingToDestination);
+        TreePSet<BindingDefinition> outgoing = existing.minus(binding);
+        TreePSet<BindingDefinition> incoming = bindingsTo(target).minus(binding);
+        bySource = outgoing.isEmpty() ? bySource.minus(binding.source()) : bySource.plus(binding.source(), outgoing);
+        byDestination = incoming.isEmpty() ? byDestination.minus(target) : byDestination.plus(target, incoming);
         bindingsRemoved.add(binding);
         ExchangeDefinition source = exchange(binding.source());
-        if (source != null && source.isAutoDelete() && remainingFromSource.isEmpty()) {
+        if (source != null && source.isAutoDelete() && outgoing.isEmpty()) {
             unboundExchanges.add(source.name());
         }
         return true;
     }
 
     static <K extends Comparable<K>, V> TreePMap<K, V> inVhost(
-            TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost) {
-        return DefinitionsImage.inVhost(byVhost, vhost);
+            TreePMap<VhostName, TreePMap<K, V>> map, VhostName vhost) {
+        return DefinitionsImage.inVhost(map, vhost);
     }
 
     static <K extends Comparable<K>, V> TreePMap<VhostName, TreePMap<K, V>> plus(
-            TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost, K key, V value) {
-        return byVhost.plus(vhost, inVhost(byVhost, vhost).plus(key, value));
+            TreePMap<VhostName, TreePMap<K, V>> map, VhostName vhost, K key, V value) {
+        return map.plus(vhost, inVhost(map, vhost).plus(key, value));
     }
 
     static <K extends Comparable<K>, V> TreePMap<VhostName, TreePMap<K, V>> minus(
-            TreePMap<VhostName, TreePMap<K, V>> byVhost, VhostName vhost, K key) {
-        TreePMap<K, V> remaining = inVhost(byVhost, vhost).minus(key);
-        return remaining.isEmpty() ? byVhost.minus(vhost) : byVhost.plus(vhost, remaining);
+            TreePMap<VhostName, TreePMap<K, V>> map, VhostName vhost, K key) {
+        TreePMap<K, V> remaining = inVhost(map, vhost).minus(key);
+        return remaining.isEmpty() ? map.minus(vhost) : map.plus(vhost, remaining);
     }
 }

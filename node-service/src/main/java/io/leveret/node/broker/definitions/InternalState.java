@@ -42,8 +42,7 @@ public record InternalState(
     }
 
     InternalState withRelease(String node, @Nullable Release release) {
-        return new InternalState(
-                featureFlags, putOrRemove(releases, node, release), migration, vhostSettings, replications);
+        return new InternalState(featureFlags, update(releases, node, release), migration, vhostSettings, replications);
     }
 
     InternalState withMigration(@Nullable Migration newMigration) {
@@ -52,15 +51,15 @@ public record InternalState(
 
     InternalState withSettings(VhostName vhost, @Nullable VhostSettings settings) {
         return new InternalState(
-                featureFlags, releases, migration, putOrRemove(vhostSettings, vhost, settings), replications);
+                featureFlags, releases, migration, update(vhostSettings, vhost, settings), replications);
     }
 
     InternalState withReplication(VhostName vhost, @Nullable VhostReplicationState replication) {
         return new InternalState(
-                featureFlags, releases, migration, vhostSettings, putOrRemove(replications, vhost, replication));
+                featureFlags, releases, migration, vhostSettings, update(replications, vhost, replication));
     }
 
-    private static <K, V> TreePMap<K, V> putOrRemove(TreePMap<K, V> map, K key, @Nullable V value) {
+    private static <K, V> TreePMap<K, V> update(TreePMap<K, V> map, K key, @Nullable V value) {
         return value == null ? map.minus(key) : map.plus(key, value);
     }
 }

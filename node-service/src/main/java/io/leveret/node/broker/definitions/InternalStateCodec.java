@@ -40,7 +40,7 @@ final class InternalStateCodec {
     private static final String ZONE = "zone";
     private static final String SOURCE = "source";
     private static final String BROKERS = "brokers";
-    private static final String IS_BACK = "back";
+    private static final String BACK = "back";
     private static final String DRAINING = "draining";
     private static final String STARTED_AT = "started-at";
     private static final String HELD = "held";
@@ -111,7 +111,7 @@ final class InternalStateCodec {
         Map<String, Object> value = new HashMap<>(Map.of(
                 SOURCE, migration.source(),
                 BROKERS, migration.brokers(),
-                IS_BACK, migration.isReverse(),
+                BACK, migration.isReverse(),
                 DRAINING, migration.draining(),
                 STARTED_AT, migration.startedAtMillis(),
                 HELD, migration.deferredParameters()));
@@ -140,7 +140,7 @@ final class InternalStateCodec {
     }
 
     static ParameterDefinition encode(VhostName vhost, VhostReplicationState replication) {
-        VhostReplicationState.ReplicationProgress replicationProgress = replication.progress();
+        VhostReplicationState.Progress progress = replication.progress();
         Map<String, Object> value = new HashMap<>(Map.of(
                 "revision",
                 replication.revision(),
@@ -156,25 +156,25 @@ final class InternalStateCodec {
                 replication.epochBase(),
                 "users",
                 replication.users()));
-        value.put("copied-until", replicationProgress.untilMillis());
-        value.put("active-base", replicationProgress.activeBase());
-        value.put("active-index", replicationProgress.activeIndex());
-        value.put("active-revision", replicationProgress.activeRevision());
-        ReplicationLineage replicationLineage = replication.history();
-        if (!replicationLineage.equals(ReplicationLineage.NONE)) {
+        value.put("copied-until", progress.untilMillis());
+        value.put("active-base", progress.activeBase());
+        value.put("active-index", progress.activeIndex());
+        value.put("active-revision", progress.activeRevision());
+        ReplicationLineage lineage = replication.history();
+        if (!lineage.equals(ReplicationLineage.NONE)) {
             value.put(
                     HISTORY,
                     Map.of(
                             "follower",
-                            replicationLineage.follower(),
+                            lineage.follower(),
                             "mark",
-                            replicationLineage.mark(),
+                            lineage.mark(),
                             "checked-index",
-                            replicationLineage.checkedIndex(),
+                            lineage.checkedIndex(),
                             "promoted",
-                            replicationLineage.isPromoted(),
+                            lineage.isPromoted(),
                             "marks",
-                            replicationLineage.marks()));
+                            lineage.marks()));
         }
         return new ParameterDefinition(vhost, ReservedNames.SETTINGS_COMPONENT, ReservedNames.REPLICATION, value, null);
     }
@@ -188,23 +188,21 @@ final class InternalStateCodec {
                         .orElse(VhostReplicationState.Role.ACTIVE),
                 new VhostReplicationState.Pair(
                         value.get("pair") instanceof String id ? id : "", longField(value, "term")),
-                stringListField(value, SOURCE),
+                stringsField(value, SOURCE),
                 longField(value, "epoch-base"),
-                new VhostReplicationState.ReplicationProgress(
+                new VhostReplicationState.Progress(
                         longField(value, "copied-until"),
                         longField(value, "active-base"),
                         longField(value, "active-index"),
                         longField(value, "active-revision")),
-                stringListField(value, "users"),
+                stringsField(value, "users"),
                 decodeHistory(asTable(value.get(HISTORY))));
     }
 
     private static ReplicationLineage decodeHistory(Map<?, ?> value) {
-        Map<?, ?> storedMarks = asTable(value.get("marks"));
+        Map<?, ?> stored = asTable(value.get("marks"));
         Map<String, Long> marks = new HashMap<>();
-        storedMarks.keySet().stream()
-                .map(String::valueOf)
-                .forEach(name -> marks.put(name, longField(storedMarks, name)));
+        stored.keySet().stream().map(String::valueOf).forEach(name -> marks.put(name, longField(stored, name)));
         return new ReplicationLineage(
                 value.get("follower") instanceof String name ? name : "",
                 longField(value, "mark"),
@@ -254,24 +252,24 @@ final class InternalStateCodec {
         return new Release(
                 String.valueOf(value.get(VERSION)),
                 value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
-                stringListField(value, FEATURES),
+                stringsField(value, FEATURES),
                 value.get(ZONE) instanceof String zone ? zone : null);
     }
 
     private static Migration decodeMigration(Map<?, ?> value) {
-        List<Map<String, Object>> deferredParameters = new ArrayList<>();
-        for (Object each : listField(value, HELD)) {
+        List<Map<String, Object>> deferred = new ArrayList<>();
+        for (Object item : listField(value, HELD)) {
             Map<String, Object> parameter = new LinkedHashMap<>();
-            asTable(each).forEach((key, fieldValue) -> parameter.put(String.valueOf(key), fieldValue));
-            deferredParameters.add(Collections.unmodifiableMap(parameter));
+            asTable(item).forEach((key, fieldValue) -> parameter.put(String.valueOf(key), fieldValue));
+            deferred.add(Collections.unmodifiableMap(parameter));
         }
         return new Migration(
                 String.valueOf(value.get(SOURCE)),
-                stringListField(value, BROKERS),
-                Boolean.TRUE.equals(value.get(IS_BACK)),
-                stringListField(value, DRAINING),
+                stringsField(value, BROKERS),
+                Boolean.TRUE.equals(value.get(BACK)),
+                stringsField(value, DRAINING),
                 longField(value, STARTED_AT),
-                List.copyOf(deferredParameters),
+                List.copyOf(deferred),
                 value.get(AUTHOR) instanceof String name && !name.isEmpty() && ShortString.fits(name)
                         ? new Creator(new UserName(name), decodeGrant(value))
                         : null);
@@ -280,7 +278,7 @@ final class InternalStateCodec {
     /** A migration only requires a tag, so its grant has no scopes. */
     private static Creator.@Nullable Grant decodeGrant(Map<?, ?> migration) {
         return migration.get(AUTHOR_BACKEND) instanceof String backend
-                ? new Creator.Grant(backend, stringListField(migration, AUTHOR_TAGS), List.of())
+                ? new Creator.Grant(backend, stringsField(migration, AUTHOR_TAGS), List.of())
                 : null;
     }
 
@@ -292,7 +290,7 @@ final class InternalStateCodec {
         return value.get(key) instanceof List<?> list ? list : List.of();
     }
 
-    private static List<String> stringListField(Map<?, ?> value, String key) {
+    private static List<String> stringsField(Map<?, ?> value, String key) {
         return listField(value, key).stream().map(String::valueOf).toList();
     }
 }

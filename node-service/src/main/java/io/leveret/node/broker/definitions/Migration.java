@@ -27,7 +27,7 @@ public record Migration(
         List<Map<String, Object>> deferredParameters,
         @Nullable Creator author) {
     /** Returns a copy that also drains the queues matching the pattern. */
-    public Migration draining(String pattern) {
+    public Migration withDraining(String pattern) {
         List<String> patterns = new ArrayList<>(draining);
         if (!patterns.contains(pattern)) {
             patterns.add(pattern);

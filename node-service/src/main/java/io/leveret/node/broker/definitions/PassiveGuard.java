@@ -39,7 +39,7 @@ public final class PassiveGuard {
 
     private static boolean affectsVhost(
             VhostName vhost, DefinitionsImage before, DefinitionChange.AppliedChange applied) {
-        List<Function<DefinitionsImage, Map<VhostName, ?>>> accessors = List.of(
+        List<Function<DefinitionsImage, Map<VhostName, ?>>> getters = List.of(
                 image -> image.vhosts,
                 image -> image.policies,
                 image -> image.operatorPolicies,
@@ -49,9 +49,9 @@ public final class PassiveGuard {
                 image -> image.internalQueues,
                 image -> image.internal.vhostSettings());
         // Compare by identity, since an image shares its unchanged data with the previous one.
-        return accessors.stream()
-                        .anyMatch(accessor -> accessor.apply(before).get(vhost)
-                                != accessor.apply(applied.image()).get(vhost))
+        return getters.stream()
+                        .anyMatch(getter -> getter.apply(before).get(vhost)
+                                != getter.apply(applied.image()).get(vhost))
                 || Stream.concat(applied.delta().bindingsAdded().stream(), applied.delta().bindingsRemoved().stream())
                         .anyMatch(binding -> binding.source().vhost().equals(vhost));
     }
@@ -66,8 +66,8 @@ public final class PassiveGuard {
             return false;
         }
         boolean hasActiveVhost = before.vhosts.keySet().stream()
-                .anyMatch(each -> before.role(each) != VhostReplicationState.Role.PASSIVE
-                        && before.permission(user, each) != null);
+                .anyMatch(other -> before.role(other) != VhostReplicationState.Role.PASSIVE
+                        && before.permission(user, other) != null);
         boolean isSameUser = Objects.equals(before.user(user), after.user(user))
                 && before.userLimits(user).equals(after.userLimits(user));
         return !Objects.equals(before.permission(user, vhost), after.permission(user, vhost))

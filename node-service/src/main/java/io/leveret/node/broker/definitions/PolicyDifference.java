@@ -12,26 +12,26 @@ import org.jspecify.annotations.Nullable;
 record PolicyDifference(List<PolicyDefinition> removed, List<PolicyDefinition> added) {
     static PolicyDifference between(
             SortedMap<String, PolicyDefinition> before, SortedMap<String, PolicyDefinition> after) {
-        PolicyDifference difference = new PolicyDifference(new ArrayList<>(), new ArrayList<>());
+        PolicyDifference diff = new PolicyDifference(new ArrayList<>(), new ArrayList<>());
         Iterator<PolicyDefinition> oldPolicies = before.values().iterator();
         PolicyDefinition oldPolicy = nextOrNull(oldPolicies);
         for (PolicyDefinition newPolicy : after.values()) {
             while (oldPolicy != null
                     && oldPolicy.name().compareTo(newPolicy.name()) <= 0
                     && !Objects.equals(oldPolicy, newPolicy)) {
-                difference.removed.add(oldPolicy);
+                diff.removed.add(oldPolicy);
                 oldPolicy = nextOrNull(oldPolicies);
             }
             if (Objects.equals(oldPolicy, newPolicy)) {
                 oldPolicy = nextOrNull(oldPolicies);
             } else {
-                difference.added.add(newPolicy);
+                diff.added.add(newPolicy);
             }
         }
         for (; oldPolicy != null; oldPolicy = nextOrNull(oldPolicies)) {
-            difference.removed.add(oldPolicy);
+            diff.removed.add(oldPolicy);
         }
-        return difference;
+        return diff;
     }
 
     private static @Nullable PolicyDefinition nextOrNull(Iterator<PolicyDefinition> policies) {

@@ -30,14 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyMatcher {
     /** Orders the policies that match the same object, with the winner first. */
-    public static final Comparator<PolicyDefinition> PRECEDENCE_ORDER = Comparator.comparingInt(
-                    PolicyDefinition::priority)
+    public static final Comparator<PolicyDefinition> PRECEDENCE = Comparator.comparingInt(PolicyDefinition::priority)
             .reversed()
             .thenComparing(PolicyDefinition::name, PolicyMatcher::compareByCodePoint);
 
     private final Consumer<String> warnings;
-    private final List<CompiledPolicy> policies;
-    private final List<CompiledPolicy> operatorPolicies;
+    private final List<Compiled> policies;
+    private final List<Compiled> operatorPolicies;
 
     /** Merged policies, keyed by both names, so that all queues with the same combination share one instance. */
     private final Map<PolicyNames, EffectivePolicy> mergedPolicies = new ConcurrentHashMap<>();
@@ -62,31 +61,29 @@ public final class PolicyMatcher {
         this(warnings, withAdded(List.of(), policies), withAdded(List.of(), operatorPolicies));
     }
 
-    private PolicyMatcher(
-            Consumer<String> warnings, List<CompiledPolicy> policies, List<CompiledPolicy> operatorPolicies) {
+    private PolicyMatcher(Consumer<String> warnings, List<Compiled> policies, List<Compiled> operatorPolicies) {
         this.warnings = warnings;
         this.policies = policies;
         this.operatorPolicies = operatorPolicies;
     }
 
     /** Returns a matcher with the given changes applied. Only the added policies are compiled. */
-    PolicyMatcher withChanges(PolicyDifference policyChanges, PolicyDifference operatorPolicyChanges) {
+    PolicyMatcher withChanges(PolicyDifference changes, PolicyDifference operatorChanges) {
         return new PolicyMatcher(
                 warnings,
-                withAdded(withRemoved(policies, policyChanges.removed()), policyChanges.added()),
-                withAdded(
-                        withRemoved(operatorPolicies, operatorPolicyChanges.removed()), operatorPolicyChanges.added()));
+                withAdded(withRemoved(policies, changes.removed()), changes.added()),
+                withAdded(withRemoved(operatorPolicies, operatorChanges.removed()), operatorChanges.added()));
     }
 
     /** Returns the queues that a changed policy matches or used to match, and whose policy may thus differ. */
     public static List<QueueDefinition> affectedQueues(
             DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
         List<PolicyDefinition> changed = new ArrayList<>();
-        for (PolicyDifference difference : List.of(
+        for (PolicyDifference diff : List.of(
                 PolicyDifference.between(before.policies(vhost), after.policies(vhost)),
                 PolicyDifference.between(before.operatorPolicies(vhost), after.operatorPolicies(vhost)))) {
-            changed.addAll(difference.removed());
-            changed.addAll(difference.added());
+            changed.addAll(diff.removed());
+            changed.addAll(diff.added());
         }
         PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
         return after.allQueues(vhost).values().stream()
@@ -134,7 +131,7 @@ public final class PolicyMatcher {
             return List.of();
         }
         List<PolicyDefinition> matching = new ArrayList<>();
-        for (CompiledPolicy compiled : policies) {
+        for (Compiled compiled : policies) {
             if (compiled.queueTypes.contains(type)
                     && matches(compiled, queue.name().value())) {
                 matching.add(compiled.policy);
@@ -143,34 +140,33 @@ public final class PolicyMatcher {
         return matching;
     }
 
-    private EffectivePolicy resolve(String name, Predicate<CompiledPolicy> isApplicable) {
-        PolicyDefinition policy = firstMatch(policies, name, isApplicable);
-        PolicyDefinition operatorPolicy = firstMatch(operatorPolicies, name, isApplicable);
+    private EffectivePolicy resolve(String name, Predicate<Compiled> filter) {
+        PolicyDefinition policy = firstMatch(policies, name, filter);
+        PolicyDefinition operatorPolicy = firstMatch(operatorPolicies, name, filter);
         PolicyNames names = new PolicyNames(
                 policy == null ? null : policy.name(), operatorPolicy == null ? null : operatorPolicy.name());
         return mergedPolicies.computeIfAbsent(names, ignored -> EffectivePolicy.merge(policy, operatorPolicy));
     }
 
-    private @Nullable PolicyDefinition firstMatch(
-            List<CompiledPolicy> compiledPolicies, String name, Predicate<CompiledPolicy> isApplicable) {
-        for (CompiledPolicy compiled : compiledPolicies) {
-            if (isApplicable.test(compiled) && matches(compiled, name)) {
+    private @Nullable PolicyDefinition firstMatch(List<Compiled> sorted, String name, Predicate<Compiled> filter) {
+        for (Compiled compiled : sorted) {
+            if (filter.test(compiled) && matches(compiled, name)) {
                 return compiled.policy;
             }
         }
         return null;
     }
 
-    private boolean matches(CompiledPolicy compiled, String name) {
-        Optional<Boolean> searchResult = compiled.pattern.search(name);
-        if (searchResult.isEmpty() && !compiled.hasWarned.getAndSet(true)) {
+    private boolean matches(Compiled compiled, String name) {
+        Optional<Boolean> found = compiled.pattern.search(name);
+        if (found.isEmpty() && !compiled.hasWarned.getAndSet(true)) {
             warnings.accept("policy '" + compiled.policy.name() + "' of vhost '" + compiled.policy.vhost() + "': "
                     + PolicyDiagnostics.tooComplexMessage(name));
         }
-        return searchResult.orElse(false);
+        return found.orElse(false);
     }
 
-    private static List<CompiledPolicy> withRemoved(List<CompiledPolicy> existing, List<PolicyDefinition> removed) {
+    private static List<Compiled> withRemoved(List<Compiled> existing, List<PolicyDefinition> removed) {
         if (removed.isEmpty()) {
             return existing;
         }
@@ -180,26 +176,26 @@ public final class PolicyMatcher {
                 .toList();
     }
 
-    private static List<CompiledPolicy> withAdded(List<CompiledPolicy> existing, Collection<PolicyDefinition> added) {
-        List<CompiledPolicy> compiledPolicies = new ArrayList<>(existing);
+    private static List<Compiled> withAdded(List<Compiled> existing, Collection<PolicyDefinition> added) {
+        List<Compiled> sorted = new ArrayList<>(existing);
         for (PolicyDefinition policy : added) {
             try {
-                CompiledPolicy compiled = new CompiledPolicy(
+                Compiled compiled = new Compiled(
                         policy,
                         PolicyDiagnostics.compilePattern(policy),
                         Arrays.stream(QueueType.values())
                                 .filter(type -> type.accepts(policy))
                                 .collect(Collectors.toUnmodifiableSet()),
                         new AtomicBoolean());
-                int index = Collections.binarySearch(
-                        compiledPolicies, compiled, Comparator.comparing(CompiledPolicy::policy, PRECEDENCE_ORDER));
-                compiledPolicies.add(index < 0 ? -index - 1 : index, compiled);
+                int index =
+                        Collections.binarySearch(sorted, compiled, Comparator.comparing(Compiled::policy, PRECEDENCE));
+                sorted.add(index < 0 ? -index - 1 : index, compiled);
             } catch (IllegalArgumentException e) {
                 // Skip a policy that another version accepted, but that this one cannot compile.
                 continue;
             }
         }
-        return compiledPolicies;
+        return sorted;
     }
 
     /** Compares the UTF-8 bytes, which sort by code point, unlike UTF-16. */
@@ -207,6 +203,6 @@ public final class PolicyMatcher {
         return Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
     }
 
-    private record CompiledPolicy(
+    private record Compiled(
             PolicyDefinition policy, BoundedPattern pattern, Set<QueueType> queueTypes, AtomicBoolean hasWarned) {}
 }

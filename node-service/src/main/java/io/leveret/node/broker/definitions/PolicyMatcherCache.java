@@ -58,7 +58,7 @@ public final class PolicyMatcherCache {
 
     private PolicyMatcher matcher(DefinitionsImage image, VhostName vhost) {
         if (byVhost.size() > 2 * image.vhosts().size()) {
-            byVhost.keySet().removeIf(each -> image.vhost(each) == null);
+            byVhost.keySet().removeIf(name -> image.vhost(name) == null);
         }
         SortedMap<String, PolicyDefinition> policies = image.policies(vhost);
         SortedMap<String, PolicyDefinition> operatorPolicies = image.operatorPolicies(vhost);

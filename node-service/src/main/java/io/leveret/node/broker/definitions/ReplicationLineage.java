@@ -28,18 +28,18 @@ public record ReplicationLineage(
     }
 
     /** Returns whether this history contains everything that the other cluster has copied from it. */
-    public boolean includes(ReplicationLineage followerLineage) {
-        return markOf(followerLineage.follower) >= followerLineage.mark;
+    public boolean includes(ReplicationLineage other) {
+        return markOf(other.follower) >= other.mark;
     }
 
     /** Returns a copy with a follower's new mark. Above the follower limit, the lowest mark is evicted. */
     public ReplicationLineage withFollowerMark(String followerName, long newMark) {
-        Map<String, Long> updatedMarks = new HashMap<>(marks);
-        updatedMarks.put(followerName, newMark);
-        if (updatedMarks.size() > MAX_FOLLOWERS) {
-            updatedMarks.values().remove(Collections.min(updatedMarks.values()));
+        Map<String, Long> updated = new HashMap<>(marks);
+        updated.put(followerName, newMark);
+        if (updated.size() > MAX_FOLLOWERS) {
+            updated.values().remove(Collections.min(updated.values()));
         }
-        return new ReplicationLineage(follower, mark, checkedIndex, isPromoted, Map.copyOf(updatedMarks));
+        return new ReplicationLineage(follower, mark, checkedIndex, isPromoted, Map.copyOf(updated));
     }
 
     public ReplicationLineage withMark(String followerName, long newMark) {

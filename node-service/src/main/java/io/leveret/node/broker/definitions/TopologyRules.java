@@ -33,10 +33,8 @@ final class TopologyRules {
         }
         ExchangeDefinition current = edit.exchange(exchange.name());
         if (current != null) {
-            String difference = EquivalenceCheck.findDifference(current, exchange);
-            return difference == null
-                    ? Outcome.UNCHANGED
-                    : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
+            String diff = EquivalenceCheck.findDifference(current, exchange);
+            return diff == null ? Outcome.UNCHANGED : Outcome.refused(RefusalKind.PRECONDITION_FAILED, diff);
         }
         if (PredeclaredExchanges.isReserved(exchange.name())) {
             return Outcome.refused(
@@ -95,10 +93,8 @@ final class TopologyRules {
             if (!Objects.equals(edit.owners.get(queue.name()), change.owner())) {
                 return queueLocked(queue.name());
             }
-            String difference = EquivalenceCheck.findDifference(current, queue);
-            return difference == null
-                    ? Outcome.UNCHANGED
-                    : Outcome.refused(RefusalKind.PRECONDITION_FAILED, difference);
+            String diff = EquivalenceCheck.findDifference(current, queue);
+            return diff == null ? Outcome.UNCHANGED : Outcome.refused(RefusalKind.PRECONDITION_FAILED, diff);
         }
         long limit = maxQueues(edit, vhost);
         if (limit >= 0 && isOverLimit(edit, queue, limit)) {

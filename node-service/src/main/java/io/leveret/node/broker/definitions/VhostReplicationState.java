@@ -19,7 +19,7 @@ public record VhostReplicationState(
         Pair pair,
         List<String> source,
         long epochBase,
-        ReplicationProgress progress,
+        Progress progress,
         List<String> users,
         ReplicationLineage history) {
     /** The name under which a replication link appears in shovel listings. */
@@ -27,7 +27,7 @@ public record VhostReplicationState(
 
     /** The state of a vhost that is not part of a pair. */
     public static final VhostReplicationState NONE = new VhostReplicationState(
-            0, Role.ACTIVE, Pair.NONE, List.of(), 0, ReplicationProgress.NOTHING, List.of(), ReplicationLineage.NONE);
+            0, Role.ACTIVE, Pair.NONE, List.of(), 0, Progress.NOTHING, List.of(), ReplicationLineage.NONE);
 
     /** The role of a vhost in its pair. The constant names are persisted, and must not change. */
     public enum Role {
@@ -58,11 +58,11 @@ public record VhostReplicationState(
      * @param activeIndex the active cluster's metadata index at the last mark
      * @param activeRevision the active cluster's revision at the last mark
      */
-    public record ReplicationProgress(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
-        public static final ReplicationProgress NOTHING = new ReplicationProgress(0, 0, 0, 0);
+    public record Progress(long untilMillis, long activeBase, long activeIndex, long activeRevision) {
+        public static final Progress NOTHING = new Progress(0, 0, 0, 0);
 
-        public ReplicationProgress withUntilMillis(long millis) {
-            return new ReplicationProgress(millis, activeBase, activeIndex, activeRevision);
+        public Progress withUntilMillis(long millis) {
+            return new Progress(millis, activeBase, activeIndex, activeRevision);
         }
     }
 
@@ -77,16 +77,16 @@ public record VhostReplicationState(
         return !pair.id().isEmpty();
     }
 
-    public VhostReplicationState with(Role newValue) {
-        return new VhostReplicationState(revision, newValue, pair, source, epochBase, progress, users, history);
+    public VhostReplicationState with(Role value) {
+        return new VhostReplicationState(revision, value, pair, source, epochBase, progress, users, history);
     }
 
-    public VhostReplicationState with(Pair newValue) {
-        return new VhostReplicationState(revision, role, newValue, source, epochBase, progress, users, history);
+    public VhostReplicationState with(Pair value) {
+        return new VhostReplicationState(revision, role, value, source, epochBase, progress, users, history);
     }
 
-    public VhostReplicationState with(ReplicationProgress newValue) {
-        return new VhostReplicationState(revision, role, pair, source, epochBase, newValue, users, history);
+    public VhostReplicationState with(Progress value) {
+        return new VhostReplicationState(revision, role, pair, source, epochBase, value, users, history);
     }
 
     public VhostReplicationState withSource(List<String> uris) {
@@ -102,8 +102,8 @@ public record VhostReplicationState(
                 revision, role, pair, source, epochBase, progress, List.copyOf(names), history);
     }
 
-    public VhostReplicationState with(ReplicationLineage newValue) {
-        return new VhostReplicationState(revision, role, pair, source, epochBase, progress, users, newValue);
+    public VhostReplicationState with(ReplicationLineage value) {
+        return new VhostReplicationState(revision, role, pair, source, epochBase, progress, users, value);
     }
 
     /** Returns a copy with the next revision number. */

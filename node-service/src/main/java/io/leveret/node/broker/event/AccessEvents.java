@@ -43,14 +43,14 @@ final class AccessEvents {
                     filter(after.permissions(vhost), permission -> isAffected.test(permission.user())),
                     PermissionDefinition::user,
                     (previous, permission) -> events.add("permission.created", fields(permission)),
-                    permission -> events.add("permission.deleted", userAndVhostFields(permission.user(), vhost)));
+                    permission -> events.add("permission.deleted", keyFields(permission.user(), vhost)));
             EventCollector.compare(
                     filter(before.topicPermissions(vhost), permission -> isAffected.test(permission.user())),
                     filter(after.topicPermissions(vhost), permission -> isAffected.test(permission.user())),
                     permission -> List.of(permission.user(), permission.exchange()),
                     (previous, permission) -> events.add("topic.permission.created", fields(permission)),
                     permission -> {
-                        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), vhost));
+                        Map<String, Object> fields = new HashMap<>(keyFields(permission.user(), vhost));
                         fields.put("exchange", permission.exchange());
                         events.add("topic.permission.deleted", fields);
                     });
@@ -62,31 +62,29 @@ final class AccessEvents {
     }
 
     private void addEventsForUser(UserName name, @Nullable UserDefinition previous, @Nullable UserDefinition current) {
-        Map<String, Object> identityFields = Map.of("name", name.value());
+        Map<String, Object> identity = Map.of("name", name.value());
         if (current == null) {
             if (previous != null) {
-                events.add("user.deleted", identityFields);
+                events.add("user.deleted", identity);
             }
             return;
         }
         if (previous == null) {
-            events.add("user.created", identityFields);
+            events.add("user.created", identity);
         } else if (!previous.passwordHash().equals(current.passwordHash())) {
-            events.add(
-                    current.passwordHash().isEmpty() ? "user.password.cleared" : "user.password.changed",
-                    identityFields);
+            events.add(current.passwordHash().isEmpty() ? "user.password.cleared" : "user.password.changed", identity);
         }
         if (!current.tags().equals(previous == null ? List.of() : previous.tags())) {
             events.add("user.tags.set", Map.of("name", name.value(), "tags", current.tags()));
         }
     }
 
-    private static Map<String, Object> userAndVhostFields(UserName user, VhostName vhost) {
+    private static Map<String, Object> keyFields(UserName user, VhostName vhost) {
         return Map.of("user", user.value(), "vhost", vhost.value());
     }
 
     private static Map<String, Object> fields(PermissionDefinition permission) {
-        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), permission.vhost()));
+        Map<String, Object> fields = new HashMap<>(keyFields(permission.user(), permission.vhost()));
         fields.put("configure", permission.configure());
         fields.put("write", permission.write());
         fields.put("read", permission.read());
@@ -94,7 +92,7 @@ final class AccessEvents {
     }
 
     private static Map<String, Object> fields(TopicPermissionDefinition permission) {
-        Map<String, Object> fields = new HashMap<>(userAndVhostFields(permission.user(), permission.vhost()));
+        Map<String, Object> fields = new HashMap<>(keyFields(permission.user(), permission.vhost()));
         fields.put("exchange", permission.exchange());
         fields.put("write", permission.write());
         fields.put("read", permission.read());
@@ -117,15 +115,15 @@ final class AccessEvents {
     }
 
     private void addLimitEvents(UserName user, Map<String, Object> previous, Map<String, Object> current) {
-        Map<String, Object> changedLimits = new HashMap<>(current);
-        changedLimits.entrySet().removeIf(entry -> Objects.equals(previous.get(entry.getKey()), entry.getValue()));
-        Map<String, Object> identityFields = Map.of("name", "limits", "username", user.value());
-        if (!changedLimits.isEmpty()) {
-            changedLimits.putAll(identityFields);
-            events.add("user.limits.set", changedLimits);
+        Map<String, Object> changed = new HashMap<>(current);
+        changed.entrySet().removeIf(entry -> Objects.equals(previous.get(entry.getKey()), entry.getValue()));
+        Map<String, Object> identity = Map.of("name", "limits", "username", user.value());
+        if (!changed.isEmpty()) {
+            changed.putAll(identity);
+            events.add("user.limits.set", changed);
         }
         if (!current.keySet().containsAll(previous.keySet())) {
-            events.add("user.limits.cleared", identityFields);
+            events.add("user.limits.cleared", identity);
         }
     }
 }

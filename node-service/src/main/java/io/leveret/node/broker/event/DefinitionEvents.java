@@ -34,7 +34,7 @@ public final class DefinitionEvents {
         }
         try {
             executor.execute(() -> publish(change));
-        } catch (RejectedExecutionException queueFull) {
+        } catch (RejectedExecutionException e) {
             if (droppedChanges.getAndIncrement() == 0) {
                 LOG.warn("dropping definition events for amq.rabbitmq.event: the backlog is full");
             }
@@ -43,9 +43,9 @@ public final class DefinitionEvents {
 
     private void publish(AuthoredChange change) {
         eventsFor(change).forEach(event -> events.publish(event.kind(), event.fields()));
-        long droppedCount = droppedChanges.getAndSet(0);
-        if (droppedCount > 0) {
-            LOG.warn("the events of {} changed definitions were dropped", droppedCount);
+        long dropped = droppedChanges.getAndSet(0);
+        if (dropped > 0) {
+            LOG.warn("the events of {} changed definitions were dropped", dropped);
         }
     }
 

@@ -18,11 +18,11 @@ public final class EventArgumentFormatter {
     /** Returns one string for each entry of the table. */
     public static List<String> format(Map<String, ? extends @Nullable Object> table) {
         return table.entrySet().stream()
-                .map(entry -> "{" + quote(entry.getKey()) + "," + formatWithType(entry.getValue()) + "}")
+                .map(entry -> "{" + quote(entry.getKey()) + "," + formatTyped(entry.getValue()) + "}")
                 .toList();
     }
 
-    private static String formatWithType(@Nullable Object value) {
+    private static String formatTyped(@Nullable Object value) {
         return FieldTableCodec.typeName(value) + "," + formatValue(value);
     }
 
@@ -32,12 +32,10 @@ public final class EventArgumentFormatter {
         } else if (value instanceof Map<?, ?> map) {
             return map.entrySet().stream()
                     .map(entry ->
-                            "{" + quote(String.valueOf(entry.getKey())) + "," + formatWithType(entry.getValue()) + "}")
+                            "{" + quote(String.valueOf(entry.getKey())) + "," + formatTyped(entry.getValue()) + "}")
                     .collect(Collectors.joining(",", "[", "]"));
         } else if (value instanceof List<?> list) {
-            return list.stream()
-                    .map(each -> "{" + formatWithType(each) + "}")
-                    .collect(Collectors.joining(",", "[", "]"));
+            return list.stream().map(item -> "{" + formatTyped(item) + "}").collect(Collectors.joining(",", "[", "]"));
         } else if (value instanceof Date date) {
             return String.valueOf(date.getTime() / 1000);
         } else if (value instanceof byte[] bytes) {

@@ -42,19 +42,19 @@ final class EventCollector {
     static <K, T> void compare(
             Collection<T> before,
             Collection<T> after,
-            Function<T, K> keyFunction,
+            Function<T, K> keyOf,
             BiConsumer<@Nullable T, T> onSet,
             Consumer<T> onCleared) {
         Map<K, T> unmatched = new HashMap<>();
-        before.forEach(element -> unmatched.put(keyFunction.apply(element), element));
+        before.forEach(element -> unmatched.put(keyOf.apply(element), element));
         for (T element : after) {
-            T previous = unmatched.remove(keyFunction.apply(element));
+            T previous = unmatched.remove(keyOf.apply(element));
             if (!Objects.equals(previous, element)) {
                 onSet.accept(previous, element);
             }
         }
         before.stream()
-                .filter(element -> unmatched.containsKey(keyFunction.apply(element)))
+                .filter(element -> unmatched.containsKey(keyOf.apply(element)))
                 .forEach(onCleared);
     }
 }

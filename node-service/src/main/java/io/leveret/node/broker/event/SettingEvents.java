@@ -67,7 +67,7 @@ final class SettingEvents {
                     after.policies(vhost).values(),
                     PolicyDefinition::name,
                     (previous, policy) -> events.add("policy.set", fields(policy)),
-                    policy -> events.add("policy.cleared", identityFields(policy.name(), vhost)));
+                    policy -> events.add("policy.cleared", idFields(policy.name(), vhost)));
             EventCollector.compare(
                     before.operatorPolicies(vhost).values(),
                     after.operatorPolicies(vhost).values(),
@@ -75,23 +75,23 @@ final class SettingEvents {
                     (previous, policy) -> {
                         events.add(
                                 "parameter.set",
-                                parameterFields(vhost, OPERATOR_POLICY, policy.name(), policyBody(policy)));
+                                paramFields(vhost, OPERATOR_POLICY, policy.name(), policyBody(policy)));
                         events.add("policy.set", fields(policy));
                     },
                     policy -> {
-                        events.add("parameter.cleared", parameterFields(vhost, OPERATOR_POLICY, policy.name(), null));
-                        events.add("operator.policy.cleared", identityFields(policy.name(), vhost));
+                        events.add("parameter.cleared", paramFields(vhost, OPERATOR_POLICY, policy.name(), null));
+                        events.add("operator.policy.cleared", idFields(policy.name(), vhost));
                     });
         }
     }
 
-    private static Map<String, Object> identityFields(String name, VhostName vhost) {
+    private static Map<String, Object> idFields(String name, VhostName vhost) {
         return Map.of("name", name, "vhost", vhost.value());
     }
 
     private static Map<String, Object> fields(PolicyDefinition policy) {
         Map<String, Object> fields = new HashMap<>(policyBody(policy));
-        fields.putAll(identityFields(policy.name(), policy.vhost()));
+        fields.putAll(idFields(policy.name(), policy.vhost()));
         return fields;
     }
 
@@ -111,8 +111,8 @@ final class SettingEvents {
             EventCollector.compare(
                     before.parameters(vhost),
                     after.parameters(vhost),
-                    parameter -> List.of(parameter.component(), parameter.name()),
-                    (previous, parameter) -> addParameterSet(parameter),
+                    param -> List.of(param.component(), param.name()),
+                    (previous, param) -> addParameterSet(param),
                     this::addParameterCleared);
         }
         EventCollector.compare(
@@ -120,30 +120,27 @@ final class SettingEvents {
                 after.globalParameters().entrySet(),
                 Map.Entry::getKey,
                 (previous, entry) ->
-                        events.add("parameter.set", parameterFields(null, GLOBAL, entry.getKey(), entry.getValue())),
-                entry -> events.add("parameter.cleared", parameterFields(null, GLOBAL, entry.getKey(), null)));
+                        events.add("parameter.set", paramFields(null, GLOBAL, entry.getKey(), entry.getValue())),
+                entry -> events.add("parameter.cleared", paramFields(null, GLOBAL, entry.getKey(), null)));
     }
 
-    private void addParameterSet(ParameterDefinition parameter) {
-        events.add(
-                "parameter.set",
-                parameterFields(parameter.vhost(), parameter.component(), parameter.name(), parameter.value()));
-        if (parameter.component().equals(VHOST_LIMITS) && parameter.value() instanceof Map<?, ?> limits) {
-            Map<String, Object> fields = new HashMap<>(identityFields(parameter.name(), parameter.vhost()));
+    private void addParameterSet(ParameterDefinition param) {
+        events.add("parameter.set", paramFields(param.vhost(), param.component(), param.name(), param.value()));
+        if (param.component().equals(VHOST_LIMITS) && param.value() instanceof Map<?, ?> limits) {
+            Map<String, Object> fields = new HashMap<>(idFields(param.name(), param.vhost()));
             limits.forEach((limit, value) -> fields.put(String.valueOf(limit), value));
             events.add("vhost.limits.set", fields);
         }
     }
 
-    private void addParameterCleared(ParameterDefinition parameter) {
-        events.add(
-                "parameter.cleared", parameterFields(parameter.vhost(), parameter.component(), parameter.name(), null));
-        if (parameter.component().equals(VHOST_LIMITS)) {
-            events.add("vhost.limits.cleared", identityFields(parameter.name(), parameter.vhost()));
+    private void addParameterCleared(ParameterDefinition param) {
+        events.add("parameter.cleared", paramFields(param.vhost(), param.component(), param.name(), null));
+        if (param.component().equals(VHOST_LIMITS)) {
+            events.add("vhost.limits.cleared", idFields(param.name(), param.vhost()));
         }
     }
 
-    private static Map<String, Object> parameterFields(
+    private static Map<String, Object> paramFields(
             @Nullable VhostName vhost, String component, String name, @Nullable Object value) {
         Map<String, Object> fields = new HashMap<>(Map.of("component", component, "name", name));
         if (vhost != null) {

@@ -25,16 +25,15 @@ final class TopologyEvents {
         delta.queuesDeleted()
                 .forEach(queue -> events.add(
                         "queue.deleted",
-                        identityFields(
-                                queue.name().value(), queue.name().vhost().value())));
+                        idFields(queue.name().value(), queue.name().vhost().value())));
         delta.exchangesDeleted()
                 .forEach(exchange -> events.add(
                         "exchange.deleted",
-                        identityFields(
+                        idFields(
                                 exchange.name().value(), exchange.name().vhost().value())));
     }
 
-    private static Map<String, Object> identityFields(String name, String vhost) {
+    private static Map<String, Object> idFields(String name, String vhost) {
         return Map.of("name", name, "vhost", vhost);
     }
 
@@ -53,7 +52,7 @@ final class TopologyEvents {
     private static Map<String, Object> creationFields(QueueDefinition queue, DefinitionsImage image) {
         QueueOwner owner = image.owner(queue.name());
         Map<String, Object> fields = new HashMap<>(
-                identityFields(queue.name().value(), queue.name().vhost().value()));
+                idFields(queue.name().value(), queue.name().vhost().value()));
         fields.put("durable", queue.isDurable());
         fields.put("auto_delete", queue.isAutoDelete());
         fields.put("exclusive", queue.isExclusive());

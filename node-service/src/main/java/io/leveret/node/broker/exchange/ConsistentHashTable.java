@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class ConsistentHashTable implements BindingTable {
     static final String TYPE = "x-consistent-hash";
 
-    private static final String HASH_HEADER_ARGUMENT = "hash-header";
-    private static final String HASH_PROPERTY_ARGUMENT = "hash-property";
+    private static final String HEADER_ARG = "hash-header";
+    private static final String PROPERTY_ARG = "hash-property";
     private static final Map<String, Property> HASHABLE_PROPERTIES = Map.of(
             "correlation_id", Property.CORRELATION_ID,
             "message_id", Property.MESSAGE_ID,
@@ -35,12 +35,11 @@ final class ConsistentHashTable implements BindingTable {
     private final @Nullable String header;
     private final @Nullable Property property;
 
-    ConsistentHashTable(Map<String, Object> arguments, Collection<BindingDefinition> bindings) {
-        header = arguments.get(HASH_HEADER_ARGUMENT) instanceof String name ? name : null;
-        property = arguments.get(HASH_PROPERTY_ARGUMENT) instanceof String name ? HASHABLE_PROPERTIES.get(name) : null;
+    ConsistentHashTable(Map<String, Object> args, Collection<BindingDefinition> bindings) {
+        header = args.get(HEADER_ARG) instanceof String name ? name : null;
+        property = args.get(PROPERTY_ARG) instanceof String name ? HASHABLE_PROPERTIES.get(name) : null;
         Map<Destination, Double> weights = new HashMap<>();
-        bindings.forEach(
-                binding -> weights.merge(binding.destination(), parseWeight(binding.bindingKey()), Double::sum));
+        bindings.forEach(binding -> weights.merge(binding.destination(), weightOf(binding.bindingKey()), Double::sum));
         destinations = weights.entrySet().stream()
                 .map(entry -> new WeightedDestination(
                         entry.getKey(),
@@ -49,30 +48,30 @@ final class ConsistentHashTable implements BindingTable {
                 .toList();
     }
 
-    private static double parseWeight(String routingKey) {
+    private static double weightOf(String bindingKey) {
         try {
-            return Integer.parseInt(routingKey);
+            return Integer.parseInt(bindingKey);
         } catch (NumberFormatException e) {
             return 0;
         }
     }
 
     /** Validates the arguments of a consistent-hash exchange. Returns the error message, or empty if they are valid. */
-    static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
-        if (arguments.containsKey(HASH_HEADER_ARGUMENT) && arguments.containsKey(HASH_PROPERTY_ARGUMENT)) {
-            return Optional.of(HASH_HEADER_ARGUMENT + " and " + HASH_PROPERTY_ARGUMENT + " are mutually exclusive");
+    static Optional<String> validate(Map<String, ? extends @Nullable Object> args) {
+        if (args.containsKey(HEADER_ARG) && args.containsKey(PROPERTY_ARG)) {
+            return Optional.of(HEADER_ARG + " and " + PROPERTY_ARG + " are mutually exclusive");
         }
-        Object name = arguments.get(HASH_PROPERTY_ARGUMENT);
+        Object name = args.get(PROPERTY_ARG);
         return name == null || (name instanceof String && HASHABLE_PROPERTIES.containsKey(name))
                 ? Optional.empty()
                 : Optional.of("Unsupported property: " + name);
     }
 
     /** Validates a binding key. Returns the error message, or empty if it is valid. */
-    static Optional<String> validate(String routingKey) {
-        return parseWeight(routingKey) >= 1
+    static Optional<String> validate(String bindingKey) {
+        return weightOf(bindingKey) >= 1
                 ? Optional.empty()
-                : Optional.of("The binding key must be a number greater than 0, because it is a weight: '" + routingKey
+                : Optional.of("The binding key must be a number greater than 0, because it is a weight: '" + bindingKey
                         + "'");
     }
 

@@ -7,7 +7,7 @@ import io.leveret.node.broker.message.DelayHeader;
 /** Routes a message with a delay to the exchange's {@link DelayQueue}, and all others according to the inner type. */
 final class DelayTable implements BindingTable {
     /** The exchange argument that specifies the inner type. */
-    static final String INNER_TYPE_ARGUMENT = "x-delayed-type";
+    static final String TYPE_ARG = "x-delayed-type";
 
     private final String queue;
     private final BindingTable inner;

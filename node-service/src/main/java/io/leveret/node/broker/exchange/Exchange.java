@@ -48,17 +48,17 @@ public final class Exchange {
 
     /** Returns the type by which a delayed-message exchange routes, which is given in its arguments. */
     private static String innerType(ExchangeDefinition exchange) {
-        return exchange.arguments().get(DelayTable.INNER_TYPE_ARGUMENT) instanceof String inner ? inner : "direct";
+        return exchange.arguments().get(DelayTable.TYPE_ARG) instanceof String inner ? inner : "direct";
     }
 
     private static BindingTable createTable(
-            String type, ExchangeDefinition definition, NavigableSet<BindingDefinition> bindings) {
-        KeyIndex index = new KeyIndex(definition.name(), bindings);
+            String type, ExchangeDefinition exchange, NavigableSet<BindingDefinition> bindings) {
+        KeyIndex index = new KeyIndex(exchange.name(), bindings);
         return switch (type) {
             case "fanout" -> (input, matches) -> bindings.forEach(binding -> matches.add(binding.destination()));
             case "topic" -> new TopicTable(index);
             case "headers" -> new HeadersTable(bindings);
-            case ConsistentHashTable.TYPE -> new ConsistentHashTable(definition.arguments(), bindings);
+            case ConsistentHashTable.TYPE -> new ConsistentHashTable(exchange.arguments(), bindings);
             default -> (input, matches) -> input.routingKeys().forEach(key -> index.addExactMatches(key, matches));
         };
     }
@@ -71,12 +71,11 @@ public final class Exchange {
     public static Optional<String> validate(ExchangeDefinition exchange) {
         String type = exchange.type();
         if (type.equals(DelayQueue.TYPE)) {
-            boolean isInnerTypeValid = exchange.arguments().get(DelayTable.INNER_TYPE_ARGUMENT) instanceof String inner
+            boolean isInnerTypeValid = exchange.arguments().get(DelayTable.TYPE_ARG) instanceof String inner
                     && isKnownType(inner)
                     && !inner.equals(type);
             if (!isInnerTypeValid) {
-                return Optional.of(
-                        "Invalid argument, '" + DelayTable.INNER_TYPE_ARGUMENT + "' must be an existing exchange type");
+                return Optional.of("Invalid argument, '" + DelayTable.TYPE_ARG + "' must be an existing exchange type");
             }
             try {
                 DelayQueue.nameFor(exchange.name());
@@ -92,9 +91,9 @@ public final class Exchange {
 
     /** Validates the key and arguments of a binding. Returns the error message, or empty if they are valid. */
     public static Optional<String> validateBinding(
-            ExchangeDefinition source, String routingKey, Map<String, ? extends @Nullable Object> arguments) {
+            ExchangeDefinition source, String routingKey, Map<String, ? extends @Nullable Object> args) {
         return switch (DelayQueue.isNeededBy(source) ? innerType(source) : source.type()) {
-            case "headers" -> HeadersTable.validate(arguments);
+            case "headers" -> HeadersTable.validate(args);
             case ConsistentHashTable.TYPE -> ConsistentHashTable.validate(routingKey);
             default -> Optional.empty();
         };

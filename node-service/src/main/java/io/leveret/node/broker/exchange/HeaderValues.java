@@ -26,17 +26,16 @@ final class HeaderValues {
         }
         boolean isStringAndBytes = (left instanceof String && right instanceof byte[])
                 || (left instanceof byte[] && right instanceof String);
-        return isStringAndBytes ? Arrays.equals(toBytes(left), toBytes(right)) : isStrictlyEqual(left, right);
+        return isStringAndBytes ? Arrays.equals(toBytes(left), toBytes(right)) : strictEquals(left, right);
     }
 
     /** Compares values including their types, as is done inside arrays and tables. */
-    private static boolean isStrictlyEqual(@Nullable Object left, @Nullable Object right) {
+    private static boolean strictEquals(@Nullable Object left, @Nullable Object right) {
         if (left instanceof List<?> a && right instanceof List<?> b) {
-            return a.size() == b.size()
-                    && IntStream.range(0, a.size()).allMatch(index -> isStrictlyEqual(a.get(index), b.get(index)));
+            return a.size() == b.size() && IntStream.range(0, a.size()).allMatch(i -> strictEquals(a.get(i), b.get(i)));
         } else if (left instanceof Map<?, ?> a && right instanceof Map<?, ?> b) {
             return a.keySet().equals(b.keySet())
-                    && a.keySet().stream().allMatch(name -> isStrictlyEqual(a.get(name), b.get(name)));
+                    && a.keySet().stream().allMatch(key -> strictEquals(a.get(key), b.get(key)));
         }
         return Objects.deepEquals(left, right);
     }
@@ -70,7 +69,7 @@ final class HeaderValues {
             return list.stream().map(HeaderValues::format).toList().toString();
         } else if (value instanceof Map<?, ?> table) {
             Map<Object, String> formatted = new LinkedHashMap<>();
-            table.forEach((name, element) -> formatted.put(name, format(element)));
+            table.forEach((key, element) -> formatted.put(key, format(element)));
             return formatted.toString();
         }
         return String.valueOf(value);

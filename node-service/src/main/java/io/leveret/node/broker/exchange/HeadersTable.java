@@ -33,12 +33,11 @@ final class HeadersTable implements BindingTable {
         }
     }
 
-    private static boolean matchesHeaders(
-            Map<String, Object> arguments, Map<String, ? extends @Nullable Object> headers) {
-        String mode = arguments.get(X_MATCH) instanceof String text ? text : "all";
+    private static boolean matchesHeaders(Map<String, Object> args, Map<String, ? extends @Nullable Object> headers) {
+        String mode = args.get(X_MATCH) instanceof String text ? text : "all";
         boolean matchesAny = mode.startsWith("any");
         boolean includesXHeaders = mode.endsWith("-with-x");
-        for (Map.Entry<String, Object> entry : arguments.entrySet()) {
+        for (Map.Entry<String, Object> entry : args.entrySet()) {
             String name = entry.getKey();
             if (name.startsWith("x-") && (!includesXHeaders || name.equals(X_MATCH))) {
                 continue;
@@ -53,11 +52,11 @@ final class HeadersTable implements BindingTable {
     }
 
     /** Validates the arguments of a binding. Returns the error message, or empty if they are valid. */
-    static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments) {
-        if (!arguments.containsKey(X_MATCH)) {
+    static Optional<String> validate(Map<String, ? extends @Nullable Object> args) {
+        if (!args.containsKey(X_MATCH)) {
             return Optional.empty();
         }
-        Object mode = arguments.get(X_MATCH);
+        Object mode = args.get(X_MATCH);
         if (!(mode instanceof String modeName)) {
             return Optional.of("Invalid x-match field type "
                     + FieldTableCodec.typeName(mode) + " (value " + mode

@@ -80,9 +80,9 @@ public final class CcHeaders {
         if (!mayBePresentIn(header)) {
             return header;
         }
-        MessageProperties properties = MessageProperties.of(header);
-        return properties.headers().containsKey(BCC)
-                ? properties.toBuilder().changeHeaders(Set.of(BCC), Map.of()).toBytes()
+        MessageProperties props = MessageProperties.of(header);
+        return props.headers().containsKey(BCC)
+                ? props.toBuilder().changeHeaders(Set.of(BCC), Map.of()).toBytes()
                 : header;
     }
 

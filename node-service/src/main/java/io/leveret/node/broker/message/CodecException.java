@@ -30,7 +30,7 @@ public final class CodecException extends IllegalArgumentException {
      * Describes the value that this release does not support, or returns null for any other error. If the checksum was
      * valid, an unsupported value is not corruption.
      */
-    public @Nullable String unknown() {
+    public @Nullable String unsupported() {
         return unsupportedValue;
     }
 }

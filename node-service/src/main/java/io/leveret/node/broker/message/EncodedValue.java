@@ -10,7 +10,7 @@ import java.util.Set;
  */
 public final class EncodedValue {
     /** The size of a table's type tag and length. */
-    private static final int TABLE_HEADER_BYTES = 5;
+    private static final int PREFIX_BYTES = 5;
 
     private final byte[] bytes;
     private final int offset;
@@ -38,8 +38,8 @@ public final class EncodedValue {
         }
         ByteSink sink = new ByteSink();
         sink.writeByte('F');
-        sink.writeLongString(FieldTableCodec.splice(
-                bytes, offset + TABLE_HEADER_BYTES, length - TABLE_HEADER_BYTES, Set.of(), fields));
+        sink.writeLongString(
+                FieldTableCodec.splice(bytes, offset + PREFIX_BYTES, length - PREFIX_BYTES, Set.of(), fields));
         byte[] encoded = sink.toBytes();
         return new EncodedValue(encoded, 0, encoded.length);
     }

@@ -145,24 +145,17 @@ public final class IdRangeSet {
 
     public void addAll(IdRangeSet other) {
         if (other.count <= 8) {
-            for (int offset = other.head; offset < other.offsetOf(other.count); offset += STRIDE) {
-                addRange(
-                        other.ranges[offset],
-                        other.ranges[offset + 1],
-                        other.ranges[offset + 2],
-                        other.ranges[offset + 3]);
+            for (int i = other.head; i < other.offsetOf(other.count); i += STRIDE) {
+                addRange(other.ranges[i], other.ranges[i + 1], other.ranges[i + 2], other.ranges[i + 3]);
             }
             return;
         }
         IdRangeSet merged = new IdRangeSet(count + other.count);
-        int thisRange = 0;
-        int otherRange = 0;
-        while (thisRange < count || otherRange < other.count) {
-            boolean isThisNext = otherRange >= other.count
-                    || (thisRange < count && compareStarts(thisRange, other, otherRange) <= 0);
-            merged.append(
-                    isThisNext ? ranges : other.ranges,
-                    isThisNext ? offsetOf(thisRange++) : other.offsetOf(otherRange++));
+        int left = 0;
+        int right = 0;
+        while (left < count || right < other.count) {
+            boolean takeThis = right >= other.count || (left < count && compareStarts(left, other, right) <= 0);
+            merged.append(takeThis ? ranges : other.ranges, takeThis ? offsetOf(left++) : other.offsetOf(right++));
         }
         ranges = merged.ranges;
         head = 0;
@@ -171,12 +164,8 @@ public final class IdRangeSet {
 
     public void removeAll(IdRangeSet other) {
         if (other.count <= 8) {
-            for (int offset = other.head; offset < other.offsetOf(other.count); offset += STRIDE) {
-                removeRange(
-                        other.ranges[offset],
-                        other.ranges[offset + 1],
-                        other.ranges[offset + 2],
-                        other.ranges[offset + 3]);
+            for (int i = other.head; i < other.offsetOf(other.count); i += STRIDE) {
+                removeRange(other.ranges[i], other.ranges[i + 1], other.ranges[i + 2], other.ranges[i + 3]);
             }
             return;
         }
@@ -188,12 +177,12 @@ public final class IdRangeSet {
 
     public IdRangeSet intersection(IdRangeSet other) {
         IdRangeSet result = new IdRangeSet(Math.min(count, other.count) + 1);
-        int thisRange = 0;
-        int otherRange = 0;
-        while (thisRange < count && otherRange < other.count) {
-            int thisOffset = offsetOf(thisRange);
-            int otherOffset = other.offsetOf(otherRange);
-            int laterStart = compareStarts(thisRange, other, otherRange) >= 0 ? 0 : 1;
+        int left = 0;
+        int right = 0;
+        while (left < count && right < other.count) {
+            int thisOffset = offsetOf(left);
+            int otherOffset = other.offsetOf(right);
+            int laterStart = compareStarts(left, other, right) >= 0 ? 0 : 1;
             long fromEpoch = laterStart == 0 ? ranges[thisOffset] : other.ranges[otherOffset];
             long fromIndex = laterStart == 0 ? ranges[thisOffset + 1] : other.ranges[otherOffset + 1];
             boolean thisEndsFirst = compare(
@@ -208,9 +197,9 @@ public final class IdRangeSet {
                 result.append(fromEpoch, fromIndex, toEpoch, toIndex);
             }
             if (thisEndsFirst) {
-                thisRange++;
+                left++;
             } else {
-                otherRange++;
+                right++;
             }
         }
         return result;
@@ -335,22 +324,17 @@ public final class IdRangeSet {
         boolean hasTail = compare(tailEpoch, tailIndex, toEpoch, toIndex) > 0;
         replace(low, high, (hasHead ? 1 : 0) + (hasTail ? 1 : 0));
         if (hasHead) {
-            boolean isFirstOfEpoch = fromIndex == 0;
+            boolean atStart = fromIndex == 0;
             set(
                     low,
                     headEpoch,
                     headIndex,
-                    isFirstOfEpoch ? fromEpoch - 1 : fromEpoch,
-                    isFirstOfEpoch ? Long.MAX_VALUE : fromIndex - 1);
+                    atStart ? fromEpoch - 1 : fromEpoch,
+                    atStart ? Long.MAX_VALUE : fromIndex - 1);
         }
         if (hasTail) {
-            boolean isLastOfEpoch = toIndex == Long.MAX_VALUE;
-            set(
-                    hasHead ? low + 1 : low,
-                    isLastOfEpoch ? toEpoch + 1 : toEpoch,
-                    isLastOfEpoch ? 0 : toIndex + 1,
-                    tailEpoch,
-                    tailIndex);
+            boolean atEnd = toIndex == Long.MAX_VALUE;
+            set(hasHead ? low + 1 : low, atEnd ? toEpoch + 1 : toEpoch, atEnd ? 0 : toIndex + 1, tailEpoch, tailIndex);
         }
     }
 
@@ -457,10 +441,9 @@ public final class IdRangeSet {
     }
 
     private int compareStarts(int range, IdRangeSet other, int otherRange) {
-        int thisOffset = offsetOf(range);
+        int offset = offsetOf(range);
         int otherOffset = other.offsetOf(otherRange);
-        return compare(
-                ranges[thisOffset], ranges[thisOffset + 1], other.ranges[otherOffset], other.ranges[otherOffset + 1]);
+        return compare(ranges[offset], ranges[offset + 1], other.ranges[otherOffset], other.ranges[otherOffset + 1]);
     }
 
     private static int compare(long epoch, long index, long otherEpoch, long otherIndex) {

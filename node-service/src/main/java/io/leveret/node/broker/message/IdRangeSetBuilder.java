@@ -73,11 +73,11 @@ public final class IdRangeSetBuilder {
         long[] to = new long[ranges.length];
         boolean isMerged = false;
         while (!isMerged) {
-            int sequences = mergePass(from, to);
+            int runs = mergePass(from, to);
             long[] swap = from;
             from = to;
             to = swap;
-            isMerged = sequences <= 1;
+            isMerged = runs <= 1;
         }
         ranges = from;
         coalesce();
@@ -90,30 +90,29 @@ public final class IdRangeSetBuilder {
      */
     private int mergePass(long[] from, long[] to) {
         int start = 0;
-        int sequences = 0;
+        int runs = 0;
         while (start < length) {
-            int middle = sequenceEnd(from, start);
-            int end = middle < length ? sequenceEnd(from, middle) : middle;
-            int leftOffset = start;
-            int rightOffset = middle;
+            int middle = runEnd(from, start);
+            int end = middle < length ? runEnd(from, middle) : middle;
+            int left = start;
+            int right = middle;
             for (int offset = start; offset < end; offset += STRIDE) {
-                boolean takeLeft =
-                        rightOffset >= end || (leftOffset < middle && !isBefore(from, rightOffset, leftOffset));
-                int source = takeLeft ? leftOffset : rightOffset;
+                boolean takeLeft = right >= end || (left < middle && !isBefore(from, right, left));
+                int source = takeLeft ? left : right;
                 System.arraycopy(from, source, to, offset, STRIDE);
                 if (takeLeft) {
-                    leftOffset += STRIDE;
+                    left += STRIDE;
                 } else {
-                    rightOffset += STRIDE;
+                    right += STRIDE;
                 }
             }
             start = end;
-            sequences++;
+            runs++;
         }
-        return sequences;
+        return runs;
     }
 
-    private int sequenceEnd(long[] array, int start) {
+    private int runEnd(long[] array, int start) {
         int end = start + STRIDE;
         while (end < length && !isBefore(array, end, end - STRIDE)) {
             end += STRIDE;

@@ -52,8 +52,8 @@ public final class Message {
      * Returns a copy with the given origin id, by which replicas detect a repeated publish even if the message is not
      * on disk.
      */
-    public Message withOrigin(@Nullable PublishId newOrigin) {
-        return new Message(exchange, routingKey, header, body, isPersistent, isShared, newOrigin);
+    public Message withPublishId(@Nullable PublishId id) {
+        return new Message(exchange, routingKey, header, body, isPersistent, isShared, id);
     }
 
     /** Returns a copy that is stored regardless of its delivery-mode. Its properties are unchanged. */
@@ -98,7 +98,7 @@ public final class Message {
     }
 
     /** Returns the id of the message's publish. Null outside of queues, and for a publish that is never resent. */
-    public @Nullable PublishId origin() {
+    public @Nullable PublishId publishId() {
         return publishId;
     }
 

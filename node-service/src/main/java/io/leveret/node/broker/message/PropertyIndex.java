@@ -91,10 +91,10 @@ public final class PropertyIndex {
     }
 
     /** Whether a string property is present and equals the given UTF-8 bytes. */
-    public boolean hasValue(Property property, byte[] expected) {
+    public boolean hasValue(Property property, byte[] utf8) {
         int offset = offsets[property.ordinal()];
         return offset != ABSENT
-                && Arrays.equals(raw, offset + 1, offset + 1 + (raw[offset] & 0xff), expected, 0, expected.length);
+                && Arrays.equals(raw, offset + 1, offset + 1 + (raw[offset] & 0xff), utf8, 0, utf8.length);
     }
 
     /** Returns the timestamp in seconds since the Unix epoch, or null if it is absent. */

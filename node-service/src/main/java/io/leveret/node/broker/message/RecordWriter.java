@@ -138,7 +138,7 @@ public final class RecordWriter {
     /** Writes the element count, followed by the elements. */
     public <T> void putList(Collection<T> elements, BiConsumer<RecordWriter, T> elementWriter) {
         putVarint(elements.size());
-        elements.forEach(each -> elementWriter.accept(this, each));
+        elements.forEach(element -> elementWriter.accept(this, element));
     }
 
     public void putBytes(byte[] value) {

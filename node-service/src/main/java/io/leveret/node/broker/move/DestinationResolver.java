@@ -47,14 +47,14 @@ final class DestinationResolver {
      * The result of routing one message.
      *
      * @param message the message as the queues will receive it
-     * @param failureReason the reason why the message cannot be moved; null if it has destination queues
+     * @param failure the reason why the message cannot be moved; null if it has destination queues
      */
     record MoveRoute(
             Message message,
             List<QueueHandle> queues,
-            @Nullable String failureReason) {
-        static MoveRoute failed(Message message, String failureReason) {
-            return new MoveRoute(message, List.of(), failureReason);
+            @Nullable String failure) {
+        static MoveRoute failed(Message message, String reason) {
+            return new MoveRoute(message, List.of(), reason);
         }
     }
 
@@ -64,10 +64,10 @@ final class DestinationResolver {
 
     MoveRoute resolve(Message message) {
         if (request.action().equals(MoveRequest.REQUEUE)) {
-            DeadLetterConverter.RequeueTarget requeueTarget = DeadLetterConverter.findRequeueTarget(message, source);
-            return requeueTarget == null
+            DeadLetterConverter.RequeueTarget target = DeadLetterConverter.findRequeueTarget(message, source);
+            return target == null
                     ? MoveRoute.failed(message, "no x-death header names another queue")
-                    : routeToQueue(requeueTarget.queue(), requeueTarget.message());
+                    : routeToQueue(target.queue(), target.message());
         }
         String destination = request.destination();
         if (destination == null) {
@@ -76,7 +76,7 @@ final class DestinationResolver {
         return routeToQueue(
                 destination,
                 request.action().equals(MoveRequest.MOVE)
-                        ? message.withOrigin(null)
+                        ? message.withPublishId(null)
                         : DeadLetterConverter.asRejectedTo(destination, message, source, clock.currentTimeMillis()));
     }
 
@@ -103,19 +103,19 @@ final class DestinationResolver {
         }
         try {
             RoutedMessage routed = publishPath.admit(deadLetter);
-            List<QueueHandle> otherQueues = routed.queues().stream()
+            List<QueueHandle> others = routed.queues().stream()
                     .filter(handle -> !handle.name().equals(source))
                     .toList();
-            return otherQueues.isEmpty()
+            return others.isEmpty()
                     ? MoveRoute.failed(message, "exchange '" + deadLetter.exchange() + "' routes to no other queue")
-                    : new MoveRoute(routed.message(), otherQueues, null);
+                    : new MoveRoute(routed.message(), others, null);
         } catch (BrokerException e) {
             return MoveRoute.failed(message, String.valueOf(e.getMessage()));
         }
     }
 
     /** Whether all queues of the route still exist. Needed because a deleted queue confirms every publish. */
-    boolean allQueuesExist(MoveRoute route) {
+    boolean queuesExist(MoveRoute route) {
         return vhost.refreshHandles(new RoutedMessage(route.message, route.queues))
                 .queues()
                 .equals(route.queues);

@@ -107,19 +107,19 @@ final class MessageMove {
     private void startNextBatch() {
         memory.releaseAll();
         String alarm = publishPath.blockedReason();
-        String blockedReason =
+        String blocker =
                 alarm != null ? "publishers are blocked: " + alarm : moveSource.hasCapacity() ? null : NO_MEMORY;
-        String denialReason = permissionCheck.get();
-        counters.updateView(MoveView.RUNNING, blockedReason);
+        String denial = permissionCheck.get();
+        counters.updateView(MoveView.RUNNING, blocker);
         if (counters.remaining() == 0) {
             finish(MoveView.DONE, null);
         } else if (isCancelled) {
             finish(MoveView.CANCELLED, null);
         } else if (resolver.isDeleted(source)) {
             finish(MoveView.DONE, SOURCE_DELETED);
-        } else if (denialReason != null) {
-            finish(MoveView.FAILED, denialReason);
-        } else if (blockedReason != null) {
+        } else if (denial != null) {
+            finish(MoveView.FAILED, denial);
+        } else if (blocker != null) {
             executor.schedule(this::startNextBatch, ALARM_CHECK_NANOS);
         } else if (moveSource.isLeaderGone()) {
             moveSource = new MoveSource(source, executor, memory);
@@ -142,17 +142,17 @@ final class MessageMove {
 
     private void onBatchSent(List<MoveSender.SendResult> batch) {
         List<Delivery> confirmed = new ArrayList<>();
-        List<String> failureReasons = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
         boolean hasOneDestination = view().request().destination() != null;
         for (MoveSender.SendResult result : batch) {
-            String failureReason = result.route().failureReason();
-            if (failureReason == null) {
+            String failure = result.route().failure();
+            if (failure == null) {
                 confirmed.add(result.delivery());
                 counters.recordMoved(result.route().queues());
             } else if (hasOneDestination) {
-                failureReasons.add(failureReason);
+                failures.add(failure);
             } else {
-                counters.recordSkipped(failureReason);
+                counters.recordSkipped(failure);
             }
         }
         whenDone(confirms.settle(source, moveSource.ack(confirmed)), isCommitted -> {
@@ -161,10 +161,10 @@ final class MessageMove {
                         MoveView.FAILED,
                         "the queue did not confirm that the last " + confirmed.size()
                                 + " moved messages have left it, so it may still have copies of them");
-            } else if (failureReasons.isEmpty()) {
+            } else if (failures.isEmpty()) {
                 startNextBatch();
             } else {
-                finish(MoveView.FAILED, failureReasons.get(0));
+                finish(MoveView.FAILED, failures.get(0));
             }
         });
     }

@@ -105,10 +105,9 @@ final class MoveSender {
             if (fillLevel != null && !fillLevel.plus(message).isWithinLimits()) {
                 exclude(handle, "is full");
             }
-            String failureReason = excludedQueues.get(handle);
-            if (failureReason != null) {
-                return CompletableFuture.completedFuture(
-                        new SendResult(delivery, MoveRoute.failed(message, failureReason)));
+            String reason = excludedQueues.get(handle);
+            if (reason != null) {
+                return CompletableFuture.completedFuture(new SendResult(delivery, MoveRoute.failed(message, reason)));
             }
         }
         for (QueueHandle handle : route.queues()) {
@@ -129,9 +128,7 @@ final class MoveSender {
                     route.message(),
                     exclude(nackedBy.get(0), "did not confirm: it is full, or has no leader, or too few mirrors"));
         }
-        return resolver.allQueuesExist(route)
-                ? route
-                : MoveRoute.failed(route.message(), "the destination was deleted");
+        return resolver.queuesExist(route) ? route : MoveRoute.failed(route.message(), "the destination was deleted");
     }
 
     private String exclude(QueueHandle queue, String reason) {

@@ -57,8 +57,7 @@ final class MoveSource implements Subscriber {
     record Delivery(int number, Message message, boolean isRedelivered) {}
 
     CompletionStage<?> open() {
-        return queue.subscribe(this, OPTIONS)
-                .thenAcceptAsync(newSubscription -> subscription = newSubscription, executor);
+        return queue.subscribe(this, OPTIONS).thenAcceptAsync(opened -> subscription = opened, executor);
     }
 
     private Subscription subscription() {
@@ -74,11 +73,11 @@ final class MoveSource implements Subscriber {
         return memory.fits(lastMessageBytes);
     }
 
-    /** Fetches the next batch of at most {@code maxMessages} messages. The batch is empty if no message is ready. */
-    CompletionStage<List<Delivery>> fetchBatch(long maxMessages) {
+    /** Fetches the next batch of at most {@code limit} messages. The batch is empty if no message is ready. */
+    CompletionStage<List<Delivery>> fetchBatch(long limit) {
         batchComplete = new CompletableFuture<>();
 
-        fetchNext(Math.min(maxMessages, MAX_BATCH_MESSAGES));
+        fetchNext(Math.min(limit, MAX_BATCH_MESSAGES));
         return batchComplete.thenApply(ignored -> {
             List<Delivery> fetched = List.copyOf(batch);
             batch.clear();
@@ -86,19 +85,16 @@ final class MoveSource implements Subscriber {
         });
     }
 
-    private void fetchNext(long maxMessages) {
+    private void fetchNext(long limit) {
         queue.get(subscription())
                 .whenCompleteAsync(
                         (remaining, error) -> {
                             if (error != null && !isLeaderGone) {
                                 batchComplete.completeExceptionally(error);
-                            } else if (isLeaderGone
-                                    || remaining <= 0
-                                    || batch.size() >= maxMessages
-                                    || !hasCapacity()) {
+                            } else if (isLeaderGone || remaining <= 0 || batch.size() >= limit || !hasCapacity()) {
                                 completeBatch();
                             } else if (!batchComplete.isDone()) {
-                                fetchNext(maxMessages);
+                                fetchNext(limit);
                             }
                         },
                         executor);

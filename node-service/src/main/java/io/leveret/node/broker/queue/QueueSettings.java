@@ -58,26 +58,25 @@ public record QueueSettings(
     }
 
     /** Derives the settings of an ordinary queue from the given arguments and policy. */
-    public static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy) {
-        return of(arguments, policy, QueueType.declaredBy(arguments));
+    public static QueueSettings of(Map<String, Object> args, Map<String, Object> policy) {
+        return of(args, policy, QueueType.declaredBy(args));
     }
 
-    private static QueueSettings of(Map<String, Object> arguments, Map<String, Object> policy, QueueType type) {
-        boolean hasDeadLetterExchange =
-                arguments.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
-        Object strategy = PolicyPrecedence.value("dead-letter-strategy", arguments, policy);
-        Object overflow = PolicyPrecedence.value("overflow", arguments, policy);
+    private static QueueSettings of(Map<String, Object> args, Map<String, Object> policy, QueueType type) {
+        boolean hasDlx = args.containsKey("x-dead-letter-exchange") || policy.containsKey("dead-letter-exchange");
+        Object strategy = PolicyPrecedence.value("dead-letter-strategy", args, policy);
+        Object overflow = PolicyPrecedence.value("overflow", args, policy);
         return new QueueSettings(
-                limit("max-length", arguments, policy),
-                limit("max-length-bytes", arguments, policy),
+                limit("max-length", args, policy),
+                limit("max-length-bytes", args, policy),
                 overflowOf(overflow),
-                Boolean.TRUE.equals(arguments.get("x-single-active-consumer")),
-                (int) Math.min(MAX_PRIORITY, longOrDefault(arguments.get("x-max-priority"), 0)),
-                limit("message-ttl", arguments, policy),
-                limit("expires", arguments, policy),
-                hasDeadLetterExchange,
-                hasDeadLetterExchange && "at-least-once".equals(strategy),
-                type.countsDeliveries() ? limit("delivery-limit", arguments, policy) : NOT_COUNTED,
+                Boolean.TRUE.equals(args.get("x-single-active-consumer")),
+                (int) Math.min(MAX_PRIORITY, longOrDefault(args.get("x-max-priority"), 0)),
+                limit("message-ttl", args, policy),
+                limit("expires", args, policy),
+                hasDlx,
+                hasDlx && "at-least-once".equals(strategy),
+                type.countsDeliveries() ? limit("delivery-limit", args, policy) : NOT_COUNTED,
                 type.holdsUntilDue());
     }
 
@@ -88,8 +87,8 @@ public record QueueSettings(
         return "reject-publish-dlx".equals(value) ? Overflow.REJECT_PUBLISH_DLX : Overflow.DROP_HEAD;
     }
 
-    private static long limit(String key, Map<String, Object> arguments, Map<String, Object> policy) {
-        return longOrDefault(PolicyPrecedence.value(key, arguments, policy), UNLIMITED);
+    private static long limit(String key, Map<String, Object> args, Map<String, Object> policy) {
+        return longOrDefault(PolicyPrecedence.value(key, args, policy), UNLIMITED);
     }
 
     private static long longOrDefault(@Nullable Object value, long defaultValue) {

@@ -68,22 +68,21 @@ public final class ConfirmAggregator implements Publisher {
     private record PendingPublish(PublishPath path, RoutedMessage routed, boolean isRedelivered, Outcome outcome) {}
 
     private static final class Outcome {
-        private final Consumer<List<QueueHandle>> onComplete;
+        private final Consumer<List<QueueHandle>> onDone;
         private final List<QueueHandle> nackedBy = new ArrayList<>();
-        private int pendingResponses;
+        private int pending;
         private @Nullable Charge charge;
 
-        Outcome(int pendingResponses, Consumer<List<QueueHandle>> onComplete) {
-            this.pendingResponses = pendingResponses;
-            this.onComplete = onComplete;
+        Outcome(int pending, Consumer<List<QueueHandle>> onDone) {
+            this.pending = pending;
+            this.onDone = onDone;
         }
     }
 
-    /** @param onComplete receives the queues that refused the message, possibly during this call */
+    /** @param onDone receives the queues that refused the message, possibly during this call */
     public void publish(
-            PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onComplete) {
-        waiting.add(
-                new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onComplete)));
+            PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onDone) {
+        waiting.add(new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onDone)));
         sendWaiting();
     }
 
@@ -138,21 +137,20 @@ public final class ConfirmAggregator implements Publisher {
         }
         next.path.send(this, (queue, message) -> registerCopy(outcome, queue), next.routed, next.isRedelivered);
         if (next.routed.destinationCount() == 0) {
-            outcome.onComplete.accept(List.of());
+            outcome.onDone.accept(List.of());
         }
     }
 
     /** Publishes the messages and closes. Returns the number refused. May be called from any thread. */
     public CompletionStage<Integer> publishAndClose(
-            PublishPath path, List<RoutedMessage> messages, boolean isRedelivered) {
-        CompletionStage<Integer> refusedCount = CompletableFuture.completedFuture(0);
-        for (RoutedMessage message : messages) {
+            PublishPath path, List<RoutedMessage> batch, boolean isRedelivered) {
+        CompletionStage<Integer> refused = CompletableFuture.completedFuture(0);
+        for (RoutedMessage message : batch) {
             CompletableFuture<List<QueueHandle>> result = new CompletableFuture<>();
             executor.execute(() -> publish(path, message, isRedelivered, result::complete));
-            refusedCount =
-                    refusedCount.thenCombine(result, (count, nackedBy) -> nackedBy.isEmpty() ? count : count + 1);
+            refused = refused.thenCombine(result, (count, nackedBy) -> nackedBy.isEmpty() ? count : count + 1);
         }
-        return refusedCount.whenCompleteAsync((count, error) -> close(), executor);
+        return refused.whenCompleteAsync((count, error) -> close(), executor);
     }
 
     /** Acks messages by id. The result is true if they have been permanently removed from the queue. */
@@ -180,8 +178,8 @@ public final class ConfirmAggregator implements Publisher {
             copy.outcome.nackedBy.add(copy.queue);
         }
         copy.releaseMemory();
-        if (--copy.outcome.pendingResponses == 0) {
-            copy.outcome.onComplete.accept(copy.outcome.nackedBy);
+        if (--copy.outcome.pending == 0) {
+            copy.outcome.onDone.accept(copy.outcome.nackedBy);
         }
         if (reservation == null) {
             sendWaiting();
@@ -190,10 +188,8 @@ public final class ConfirmAggregator implements Publisher {
 
     @Override
     public void onQueueStalled() {
-        InFlightCopy unmovedCopy = inFlight.get(firstUnmovedNumber);
-        if (memory == null
-                || lastStalledNumber == lastNumber
-                || (unmovedCopy != null && !unmovedCopy.moveToStalled())) {
+        InFlightCopy unmoved = inFlight.get(firstUnmovedNumber);
+        if (memory == null || lastStalledNumber == lastNumber || (unmoved != null && !unmoved.moveToStalled())) {
             return;
         }
         for (Map.Entry<Long, InFlightCopy> entry : inFlight.entrySet()) {

@@ -43,8 +43,8 @@ public final class DeadLetterConverter {
      * @return null if {@code x-death} names no other queue
      */
     public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
-        for (Object each : deathEntries(deadLetter)) {
-            if (each instanceof Map<?, ?> death) {
+        for (Object entry : deathEntries(deadLetter)) {
+            if (entry instanceof Map<?, ?> death) {
                 String queue = nameOrDefault(death.get("queue"), currentQueue.value());
                 if (!queue.isEmpty() && !queue.equals(currentQueue.value())) {
                     Object key =

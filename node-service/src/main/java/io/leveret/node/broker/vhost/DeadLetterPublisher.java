@@ -63,13 +63,13 @@ final class DeadLetterPublisher implements DeadLetterSink {
     /** The target queues of each dead letter whose removal from the source is not yet committed. */
     private final Map<MessageId, List<QueueHandle>> targetsById = new HashMap<>();
     /** Per target, the dead letters that have left their source but have not been reported to it yet. */
-    private final Map<QueueHandle, IdRangeSetBuilder> pendingNotifications = new LinkedHashMap<>();
+    private final Map<QueueHandle, IdRangeSetBuilder> unreported = new LinkedHashMap<>();
 
     /** Unroutable dead letters that wait for this node to catch up with the cluster. They count as in flight. */
-    private final List<InFlightDeadLetter> awaitingCatchUp = new ArrayList<>();
+    private final List<InFlightLetter> awaitingCatchUp = new ArrayList<>();
 
     /** Dead letters that wait for current definitions. They count as in flight. */
-    private final ArrayDeque<InFlightDeadLetter> awaitingDefinitions = new ArrayDeque<>();
+    private final ArrayDeque<InFlightLetter> waiting = new ArrayDeque<>();
 
     private boolean isCatchingUp;
     /** The image that {@link #target} was computed from. Weak, so that idle queues do not retain old images. */
@@ -77,7 +77,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
 
     private @Nullable DeadLetterTarget target;
     private MessageId floor = MessageId.ZERO;
-    private int pendingNotificationCount;
+    private int unreportedCount;
     private long droppedCount;
     private boolean isNotifyScheduled;
     private boolean isClosed;
@@ -97,7 +97,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
     @Override
     public void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
         isInDeadLetterCall = true;
-        send(new InFlightDeadLetter(id, message, reason, onCommitted));
+        send(new InFlightLetter(id, message, reason, onCommitted));
         isInDeadLetterCall = false;
     }
 
@@ -116,26 +116,24 @@ final class DeadLetterPublisher implements DeadLetterSink {
      * Completes a dead letter. Inside {@link #deadLetter}, the callback is deferred, because the caller does not expect
      * reentry.
      */
-    private void complete(InFlightDeadLetter deadLetter) {
+    private void complete(InFlightLetter letter) {
         if (isInDeadLetterCall) {
-            executor.execute(deadLetter.onCommitted);
+            executor.execute(letter.onCommitted);
         } else {
-            deadLetter.onCommitted.run();
+            letter.onCommitted.run();
         }
     }
 
-    private void send(InFlightDeadLetter deadLetter) {
-        awaitingDefinitions.add(deadLetter);
-        if (awaitingDefinitions.size() == 1) {
+    private void send(InFlightLetter letter) {
+        waiting.add(letter);
+        if (waiting.size() == 1) {
             sendWaiting();
         }
     }
 
     /** Sends the waiting dead letters in order, as long as this node's definitions are current. */
     private void sendWaiting() {
-        for (InFlightDeadLetter next = awaitingDefinitions.peek();
-                next != null && !isClosed;
-                next = awaitingDefinitions.peek()) {
+        for (InFlightLetter next = waiting.peek(); next != null && !isClosed; next = waiting.peek()) {
             try {
                 route(next);
             } catch (StaleDefinitionsException e) {
@@ -145,39 +143,39 @@ final class DeadLetterPublisher implements DeadLetterSink {
                         .whenComplete((ignored, failure) -> executor.execute(this::sendWaiting));
                 return;
             }
-            awaitingDefinitions.poll();
+            waiting.poll();
         }
     }
 
-    private void route(InFlightDeadLetter deadLetter) {
+    private void route(InFlightLetter letter) {
         DeadLetterTarget currentTarget = target();
         VirtualHost vhost = services.vhosts().find(queue.vhost());
         if (currentTarget == null || vhost == null) {
-            complete(deadLetter);
+            complete(letter);
             return;
         }
         DeathHeaders.DeadLetter converted = DeathHeaders.toDeadLetter(
-                deadLetter.message,
+                letter.message,
                 queue,
-                deadLetter.reason,
+                letter.reason,
                 currentTarget,
                 services.clock().currentTimeMillis());
         PublishPath path = vhost.publishPath(PublishSource.DEAD_LETTER);
         RoutedMessage routed = route(path, converted.message());
-        List<QueueHandle> queues = withoutCycles(converted, deadLetter.reason, routed.queues());
+        List<QueueHandle> queues = withoutCycles(converted, letter.reason, routed.queues());
         if (!queues.isEmpty()) {
-            publish(path, deadLetter, routed.message(), queues);
-        } else if (routed.queues().isEmpty() && !deadLetter.isCaughtUp) {
-            awaitingCatchUp.add(deadLetter);
+            publish(path, letter, routed.message(), queues);
+        } else if (routed.queues().isEmpty() && !letter.isCaughtUp) {
+            awaitingCatchUp.add(letter);
             if (!isCatchingUp) {
                 catchUpAndRetry(vhost);
             }
         } else if (currentTarget.isAtLeastOnce()
-                && deadLetter.id != null
+                && letter.id != null
                 && routed.queues().isEmpty()) {
-            scheduleRetry(deadLetter);
+            scheduleRetry(letter);
         } else {
-            complete(deadLetter);
+            complete(letter);
         }
     }
 
@@ -187,7 +185,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
      */
     private void catchUpAndRetry(VirtualHost vhost) {
         isCatchingUp = true;
-        List<InFlightDeadLetter> batch = List.copyOf(awaitingCatchUp);
+        List<InFlightLetter> batch = List.copyOf(awaitingCatchUp);
         awaitingCatchUp.clear();
         vhost.catchUp()
                 .whenComplete((ignored, failure) -> executor.execute(() -> {
@@ -195,7 +193,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
                     if (isClosed) {
                         return;
                     }
-                    for (InFlightDeadLetter letter : batch) {
+                    for (InFlightLetter letter : batch) {
                         // A failed read is inconclusive, so retry it later.
                         letter.isCaughtUp = failure == null;
                         if (letter.isCaughtUp) {
@@ -221,53 +219,53 @@ final class DeadLetterPublisher implements DeadLetterSink {
 
     private List<QueueHandle> withoutCycles(
             DeathHeaders.DeadLetter converted, QueueEvent.Reason reason, List<QueueHandle> queues) {
-        List<String> cyclicQueues = DeathHeaders.findCycles(
+        List<String> cyclic = DeathHeaders.findCycles(
                 converted,
                 reason,
                 queues.stream().map(handle -> handle.name().value()).toList());
-        return cyclicQueues.isEmpty()
+        return cyclic.isEmpty()
                 ? queues
                 : queues.stream()
-                        .filter(handle -> !cyclicQueues.contains(handle.name().value()))
+                        .filter(handle -> !cyclic.contains(handle.name().value()))
                         .toList();
     }
 
-    private void publish(PublishPath path, InFlightDeadLetter deadLetter, Message converted, List<QueueHandle> queues) {
+    private void publish(PublishPath path, InFlightLetter letter, Message converted, List<QueueHandle> queues) {
         Message message = converted;
-        if (deadLetter.id != null) {
-            targetsById.put(deadLetter.id, queues);
-            message = converted.withOrigin(PublishId.ofDeadLetter(source.incarnation(), deadLetter.id));
+        if (letter.id != null) {
+            targetsById.put(letter.id, queues);
+            message = converted.withPublishId(PublishId.ofDeadLetter(source.incarnation(), letter.id));
         }
-        boolean isResent = deadLetter.wasSent;
-        deadLetter.wasSent = true;
+        boolean isResent = letter.wasSent;
+        letter.wasSent = true;
         confirms.publish(
                 path,
                 new RoutedMessage(message, queues),
                 isResent,
-                nackedBy -> onPublishResult(deadLetter, !nackedBy.isEmpty()));
+                nackedBy -> onPublishResult(letter, !nackedBy.isEmpty()));
     }
 
-    private void onPublishResult(InFlightDeadLetter deadLetter, boolean isRefused) {
+    private void onPublishResult(InFlightLetter letter, boolean isRefused) {
         if (isClosed) {
             return;
         }
         DeadLetterTarget currentTarget = target();
-        if (isRefused && deadLetter.id != null && currentTarget != null && currentTarget.isAtLeastOnce()) {
-            scheduleRetry(deadLetter);
+        if (isRefused && letter.id != null && currentTarget != null && currentTarget.isAtLeastOnce()) {
+            scheduleRetry(letter);
         } else {
-            complete(deadLetter);
+            complete(letter);
         }
     }
 
-    private void scheduleRetry(InFlightDeadLetter deadLetter) {
-        long delay = Math.min(MAX_RETRY_NANOS, MIN_RETRY_NANOS << Math.min(deadLetter.attempts, 16));
-        if (deadLetter.attempts++ == 0) {
+    private void scheduleRetry(InFlightLetter letter) {
+        long delay = Math.min(MAX_RETRY_NANOS, MIN_RETRY_NANOS << Math.min(letter.attempts, 16));
+        if (letter.attempts++ == 0) {
             LOG.info("no queue accepts a dead letter of {}; retrying later", queue);
         }
         executor.schedule(
                 () -> {
                     if (!isClosed) {
-                        send(deadLetter);
+                        send(letter);
                     }
                 },
                 delay);
@@ -290,12 +288,12 @@ final class DeadLetterPublisher implements DeadLetterSink {
         floor = newFloor;
         for (int range = 0; range < deadLetters.rangeCount(); range++) {
             for (long index = deadLetters.firstIndex(range); index <= deadLetters.lastIndex(range); index++) {
-                settled(new MessageId(deadLetters.epoch(range), index));
+                recordSettled(new MessageId(deadLetters.epoch(range), index));
             }
         }
-        if (pendingNotificationCount >= NOTIFY_BATCH_SIZE) {
+        if (unreportedCount >= NOTIFY_BATCH_SIZE) {
             notifyTargets();
-        } else if (pendingNotificationCount > 0 && !isNotifyScheduled) {
+        } else if (unreportedCount > 0 && !isNotifyScheduled) {
             isNotifyScheduled = true;
             executor.schedule(
                     () -> {
@@ -306,37 +304,36 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    private void settled(MessageId deadLetter) {
-        List<QueueHandle> queues = targetsById.remove(deadLetter);
+    private void recordSettled(MessageId letter) {
+        List<QueueHandle> queues = targetsById.remove(letter);
         if (queues != null) {
             for (QueueHandle handle : queues) {
-                pendingNotifications
+                unreported
                         .computeIfAbsent(handle, key -> new IdRangeSetBuilder())
-                        .add(deadLetter.epoch(), deadLetter.index());
-                pendingNotificationCount++;
+                        .add(letter.epoch(), letter.index());
+                unreportedCount++;
             }
         }
     }
 
     private void notifyTargets() {
         if (!isClosed) {
-            pendingNotifications.forEach(
-                    (handle, deadLetters) -> handle.onDeadLettersSettled(confirms, floor, deadLetters.build()));
+            unreported.forEach((handle, ids) -> handle.onDeadLettersSettled(confirms, floor, ids.build()));
         }
-        pendingNotifications.clear();
-        pendingNotificationCount = 0;
+        unreported.clear();
+        unreportedCount = 0;
     }
 
     @Override
     public void close() {
         isClosed = true;
         targetsById.clear();
-        pendingNotifications.clear();
+        unreported.clear();
         confirms.close();
     }
 
     /** A dead letter that is not committed yet. */
-    private static final class InFlightDeadLetter {
+    private static final class InFlightLetter {
         private final @Nullable MessageId id;
         private final Message message;
         private final QueueEvent.Reason reason;
@@ -345,7 +342,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         private boolean wasSent;
         private boolean isCaughtUp;
 
-        InFlightDeadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
+        InFlightLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted) {
             this.id = id;
             this.message = message;
             this.reason = reason;

@@ -39,9 +39,9 @@ final class DeathHeaders {
      * One entry of {@code x-death}.
      *
      * @param fields the decoded entry
-     * @param encodedValue the value to write: an existing entry keeps its original encoding
+     * @param encoded the value to write: an existing entry keeps its original encoding
      */
-    record Death(Map<String, @Nullable Object> fields, Object encodedValue) {
+    record Death(Map<String, @Nullable Object> fields, Object encoded) {
         List<@Nullable Object> queueAndReason() {
             return Arrays.asList(fields.get("queue"), fields.get("reason"));
         }
@@ -53,28 +53,28 @@ final class DeathHeaders {
             }
             Map<String, @Nullable Object> updatedFields = new LinkedHashMap<>(fields);
             updatedFields.put(COUNT, count);
-            return new Death(updatedFields, ((EncodedValue) encodedValue).withFields(Map.of(COUNT, count)));
+            return new Death(updatedFields, ((EncodedValue) encoded).withFields(Map.of(COUNT, count)));
         }
     }
 
     /** Converts a message to a dead letter. Unrelated headers keep their original encoding. */
     static DeadLetter toDeadLetter(
-            Message message, QueueName queue, Reason deathReason, DeadLetterTarget target, long nowMillis) {
+            Message message, QueueName queue, Reason cause, DeadLetterTarget target, long nowMillis) {
         if (target.isDelay()) {
             return new DeadLetter(DelayHeader.afterDelay(message, target.exchange()), List.of());
         }
-        MessageProperties properties = MessageProperties.of(message);
-        MessagePropertiesBuilder builder = properties.toBuilder().expiration(null);
-        Map<String, @Nullable Object> headers = decodeOrDrop(properties, builder);
+        MessageProperties props = MessageProperties.of(message);
+        MessagePropertiesBuilder builder = props.toBuilder().expiration(null);
+        Map<String, @Nullable Object> headers = decodeOrDrop(props, builder);
         Map<String, @Nullable Object> changes = new LinkedHashMap<>();
-        String reason = reasonName(deathReason);
+        String reason = reasonName(cause);
         List<String> keys = CcHeaders.visibleKeys(message.routingKey(), headers);
-        List<Death> deaths = parseDeaths(properties, headers);
-        recordDeath(deaths, newEntry(message, queue.value(), reason, keys, properties.expiration(), nowMillis));
+        List<Death> deaths = parseDeaths(props, headers);
+        recordDeath(deaths, newEntry(message, queue.value(), reason, keys, props.expiration(), nowMillis));
         changes.put("x-last-death-reason", reason);
         changes.put("x-last-death-queue", queue.value());
         changes.put("x-last-death-exchange", message.exchange());
-        changes.put(X_DEATH, deaths.stream().map(Death::encodedValue).toList());
+        changes.put(X_DEATH, deaths.stream().map(Death::encoded).toList());
         if (!headers.containsKey(X_DEATH)) {
             changes.put("x-first-death-reason", reason);
             changes.put("x-first-death-queue", queue.value());
@@ -94,9 +94,9 @@ final class DeathHeaders {
 
     /** Returns the decoded headers. Channels reject malformed headers; any that still occur are dropped. */
     private static Map<String, @Nullable Object> decodeOrDrop(
-            MessageProperties properties, MessagePropertiesBuilder builder) {
+            MessageProperties props, MessagePropertiesBuilder builder) {
         try {
-            return properties.headers();
+            return props.headers();
         } catch (FieldTableException e) {
             builder.headers(null);
             return Map.of();
@@ -109,8 +109,8 @@ final class DeathHeaders {
      *
      * @param queues the queues to which it was routed
      */
-    static List<String> findCycles(DeadLetter deadLetter, Reason deathReason, List<String> queues) {
-        return reasonName(deathReason).equals(REJECTED)
+    static List<String> findCycles(DeadLetter deadLetter, Reason cause, List<String> queues) {
+        return reasonName(cause).equals(REJECTED)
                 ? List.of()
                 : queues.stream()
                         .filter(queue -> isCycle(deadLetter.deaths(), queue))
@@ -128,8 +128,8 @@ final class DeathHeaders {
         return false;
     }
 
-    private static String reasonName(Reason deathReason) {
-        return switch (deathReason) {
+    private static String reasonName(Reason cause) {
+        return switch (cause) {
             case EXPIRED -> "expired";
             case OVERFLOW -> "maxlen";
             case DELIVERY_LIMIT -> "delivery_limit";
@@ -139,13 +139,13 @@ final class DeathHeaders {
 
     /** Returns the message's existing {@code x-death} entries, skipping elements that are not tables. */
     @SuppressWarnings("unchecked") // the keys of decoded tables are strings
-    private static List<Death> parseDeaths(MessageProperties properties, Map<String, @Nullable Object> headers) {
+    private static List<Death> parseDeaths(MessageProperties props, Map<String, @Nullable Object> headers) {
         List<Death> deaths = new ArrayList<>();
         if (headers.get(X_DEATH) instanceof List<?> list) {
-            List<EncodedValue> encoded = properties.headerElements(X_DEATH);
+            List<EncodedValue> elements = props.headerElements(X_DEATH);
             for (int i = 0; i < list.size(); i++) {
                 if (list.get(i) instanceof Map<?, ?> table) {
-                    deaths.add(new Death((Map<String, @Nullable Object>) table, encoded.get(i)));
+                    deaths.add(new Death((Map<String, @Nullable Object>) table, elements.get(i)));
                 }
             }
         }
@@ -197,9 +197,8 @@ final class DeathHeaders {
                     && Objects.equals(entry.get("reason"), existing.get("reason"))) {
                 long count = existing.get(COUNT) instanceof Number number ? number.longValue() : 1;
                 // A matching entry came with the message, so it is already encoded.
-                EncodedValue incremented =
-                        ((EncodedValue) deaths.remove(i).encodedValue()).withFields(Map.of(COUNT, count + 1));
-                deaths.add(0, new Death(existing, incremented));
+                EncodedValue updated = ((EncodedValue) deaths.remove(i).encoded()).withFields(Map.of(COUNT, count + 1));
+                deaths.add(0, new Death(existing, updated));
                 return;
             }
         }

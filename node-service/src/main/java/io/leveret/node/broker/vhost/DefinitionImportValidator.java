@@ -18,10 +18,9 @@ public final class DefinitionImportValidator {
      * RabbitMQ versions accept them, and clients will redeclare the queue with them.
      */
     public static Optional<String> validate(QueueDefinition queue) {
-        Map<String, Object> applicableArguments = new HashMap<>(queue.arguments());
-        applicableArguments.keySet().removeAll(queue.type().inapplicableArguments());
-        return QueueArguments.validate(
-                new QueueDefinition(queue.name(), queue.isDurable(), false, false, applicableArguments));
+        Map<String, Object> args = new HashMap<>(queue.arguments());
+        args.keySet().removeAll(queue.type().inapplicableArguments());
+        return QueueArguments.validate(new QueueDefinition(queue.name(), queue.isDurable(), false, false, args));
     }
 
     /** Returns an error message if the exchange cannot be created. */

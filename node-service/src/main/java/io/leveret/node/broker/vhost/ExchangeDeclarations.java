@@ -36,8 +36,8 @@ final class ExchangeDeclarations {
         this.submitter = submitter;
     }
 
-    /** @param errorIfAbsent the exception to fail with if the exchange does not exist; null if it may be created */
-    CompletionStage<Void> declare(ExchangeDefinition requested, @Nullable RuntimeException errorIfAbsent) {
+    /** @param absentError the exception to fail with if the exchange does not exist; null if it may be created */
+    CompletionStage<Void> declare(ExchangeDefinition requested, @Nullable RuntimeException absentError) {
         ExchangeDefinition exchange = withoutLineBreaks(requested);
         if (!Exchange.isKnownType(exchange.type())) {
             // RabbitMQ's federation links fall back to a fanout exchange only after a 503.
@@ -51,36 +51,33 @@ final class ExchangeDeclarations {
         }
         DefinitionsImage image = definitions.currentImage();
         if (image == null) {
-            return DefinitionSubmitter.whenCurrent(definitions)
-                    .thenCompose(current -> declare(requested, errorIfAbsent));
+            return DefinitionSubmitter.whenCurrent(definitions).thenCompose(current -> declare(requested, absentError));
         }
-        Map<String, Object> arguments = exchange.arguments();
+        Map<String, Object> args = exchange.arguments();
         String alternateKey = PolicyKeys.ALTERNATE_EXCHANGE;
         ExchangeDefinition existing = image.exchange(exchange.name());
         // An existing exchange is only checked for equivalence, so skip the validation.
-        if (existing == null
-                && arguments.containsKey(alternateKey)
-                && !(arguments.get(alternateKey) instanceof String)) {
+        if (existing == null && args.containsKey(alternateKey) && !(args.get(alternateKey) instanceof String)) {
             return refused(
                     BrokerException.Kind.PRECONDITION_FAILED,
-                    "invalid type '" + FieldTableCodec.typeName(arguments.get(alternateKey)) + "' for arg '"
-                            + alternateKey + "' in exchange " + exchange.name());
+                    "invalid type '" + FieldTableCodec.typeName(args.get(alternateKey)) + "' for arg '" + alternateKey
+                            + "' in exchange " + exchange.name());
         }
-        if (existing == null && arguments.get(alternateKey) instanceof String name && !ShortString.fits(name)) {
+        if (existing == null && args.get(alternateKey) instanceof String name && !ShortString.fits(name)) {
             return refused(
                     BrokerException.Kind.PRECONDITION_FAILED,
                     "invalid arg '" + alternateKey + "' for exchange " + exchange.name()
                             + ": exchange name is longer than " + ShortString.BYTES_MAX + " bytes");
         }
-        Optional<String> failure = Exchange.validate(exchange);
-        if (existing == null && failure.isPresent()) {
-            return refused(BrokerException.Kind.PRECONDITION_FAILED, failure.get());
+        Optional<String> invalid = Exchange.validate(exchange);
+        if (existing == null && invalid.isPresent()) {
+            return refused(BrokerException.Kind.PRECONDITION_FAILED, invalid.get());
         }
         if (exchange.equals(existing)) {
             return submitter.awaitPropagation();
         }
-        if (errorIfAbsent != null) {
-            return declareExisting(exchange, errorIfAbsent);
+        if (absentError != null) {
+            return declareExisting(exchange, absentError);
         }
         return DelayQueue.isNeededBy(exchange)
                 ? declareWithDelayQueue(exchange)
@@ -98,26 +95,23 @@ final class ExchangeDeclarations {
                 .thenCompose(ignored -> submitter.submit(new DefinitionChange.DeclareExchange(exchange)))
                 .<Void>thenApply(outcome -> null)
                 // Roll back. The deletion is refused if another exchange with this name needs the queue.
-                .exceptionallyCompose(failure -> submitter
+                .exceptionallyCompose(error -> submitter
                         .submit(new DefinitionChange.DeleteQueue(queue.name()))
                         .handle((outcome, refusal) -> null)
-                        .thenCompose(ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure))));
+                        .thenCompose(ignored -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error))));
     }
 
     /** Checks that a declaration is equivalent to the existing exchange. Never creates one. */
-    private CompletionStage<Void> declareExisting(ExchangeDefinition requested, RuntimeException errorIfAbsent) {
+    private CompletionStage<Void> declareExisting(ExchangeDefinition requested, RuntimeException absentError) {
         return declarePassive(requested.name())
-                .exceptionallyCompose(
-                        failure -> DefinitionSubmitter.failed(isNotFound(failure) ? errorIfAbsent : failure))
+                .exceptionallyCompose(error -> DefinitionSubmitter.failed(isNotFound(error) ? absentError : error))
                 .thenCompose(ignored -> {
                     ExchangeDefinition current = definitions.image().exchange(requested.name());
                     if (current == null) {
-                        return DefinitionSubmitter.failed(errorIfAbsent); // deleted concurrently
+                        return DefinitionSubmitter.failed(absentError); // deleted concurrently
                     }
-                    String difference = EquivalenceCheck.findDifference(current, requested);
-                    return difference == null
-                            ? completed()
-                            : refused(BrokerException.Kind.PRECONDITION_FAILED, difference);
+                    String mismatch = EquivalenceCheck.findDifference(current, requested);
+                    return mismatch == null ? completed() : refused(BrokerException.Kind.PRECONDITION_FAILED, mismatch);
                 });
     }
 
@@ -149,11 +143,11 @@ final class ExchangeDeclarations {
                 .fetchLatest()
                 .thenCompose(
                         image -> image.exchange(name) != null ? submitter.awaitPropagation() : exchangeNotFound(name))
-                .exceptionallyCompose(failure -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure)));
+                .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)));
     }
 
-    CompletionStage<Void> delete(ExchangeName name, boolean isIfUnused) {
-        return ignoreNotFound(submitter.submit(new DefinitionChange.DeleteExchange(name, isIfUnused)));
+    CompletionStage<Void> delete(ExchangeName name, boolean ifUnused) {
+        return ignoreNotFound(submitter.submit(new DefinitionChange.DeleteExchange(name, ifUnused)));
     }
 
     CompletionStage<Void> bind(BindingDefinition binding) {
@@ -165,11 +159,11 @@ final class ExchangeDeclarations {
             return submitter.awaitPropagation();
         }
         ExchangeDefinition source = image.exchange(binding.source());
-        Optional<String> failure = source == null
+        Optional<String> invalid = source == null
                 ? Optional.empty()
                 : Exchange.validateBinding(source, binding.bindingKey(), binding.arguments());
-        if (failure.isPresent() && !involvesDefaultExchange(binding)) {
-            return refused(BrokerException.Kind.PRECONDITION_FAILED, failure.get());
+        if (invalid.isPresent() && !involvesDefaultExchange(binding)) {
+            return refused(BrokerException.Kind.PRECONDITION_FAILED, invalid.get());
         }
         if (source == null && !involvesDefaultExchange(binding)) {
             // This node may be lagging. Once it has caught up, the binding's arguments can be validated too.
@@ -195,15 +189,13 @@ final class ExchangeDeclarations {
 
     /** Treats NOT_FOUND as success, so that deletions are idempotent. */
     private static CompletionStage<Void> ignoreNotFound(CompletionStage<?> stage) {
-        return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(failure -> {
-            return isNotFound(failure)
-                    ? completed()
-                    : DefinitionSubmitter.failed(DefinitionSubmitter.translate(failure));
+        return stage.<Void>thenApply(outcome -> null).exceptionallyCompose(error -> {
+            return isNotFound(error) ? completed() : DefinitionSubmitter.failed(DefinitionSubmitter.translate(error));
         });
     }
 
-    private static boolean isNotFound(Throwable failure) {
-        return DefinitionSubmitter.translate(failure) instanceof BrokerException refusal
+    private static boolean isNotFound(Throwable error) {
+        return DefinitionSubmitter.translate(error) instanceof BrokerException refusal
                 && refusal.kind() == BrokerException.Kind.NOT_FOUND;
     }
 

@@ -43,9 +43,9 @@ public final class Firehose {
     }
 
     /** Traces a publish. As in RabbitMQ, a reply address is listed as a queue. */
-    void tracePublish(TraceContext traceContext, RoutedMessage routed) {
+    void tracePublish(TraceContext context, RoutedMessage routed) {
         Message message = routed.message();
-        Map<String, Object> headers = headers(traceContext, message);
+        Map<String, Object> headers = headers(context, message);
         Stream<String> queues =
                 routed.queues().stream().map(handle -> handle.name().value());
         headers.put(
@@ -64,13 +64,13 @@ public final class Firehose {
     }
 
     /** Traces a delivery from the given queue. */
-    public void traceDelivery(TraceContext traceContext, Message message, String queue, boolean isRedelivered) {
-        Map<String, Object> headers = headers(traceContext, message);
+    public void traceDelivery(TraceContext context, Message message, String queue, boolean isRedelivered) {
+        Map<String, Object> headers = headers(context, message);
         headers.put("redelivered", isRedelivered ? 1 : 0);
         trace(message, "deliver." + queue, headers);
     }
 
-    private Map<String, Object> headers(TraceContext traceContext, Message message) {
+    private Map<String, Object> headers(TraceContext context, Message message) {
         Map<String, Object> headers = new LinkedHashMap<>();
         headers.put("exchange_name", message.exchange());
         MessageProperties properties = MessageProperties.of(CcHeaders.withoutBcc(message));
@@ -78,9 +78,9 @@ public final class Firehose {
         headers.put("properties", properties.fields());
         headers.put("node", node);
         headers.put("vhost", vhost.value());
-        headers.put("connection", traceContext.connection);
-        headers.put("channel", traceContext.channel);
-        headers.put("user", traceContext.user);
+        headers.put("connection", context.connection);
+        headers.put("channel", context.channel);
+        headers.put("user", context.user);
         return headers;
     }
 

@@ -42,9 +42,9 @@ final class InternalPublisher {
     }
 
     private void onCompleted(long bytes) {
-        long droppedSinceLastLog = inFlightBytes.addAndGet(-bytes) == 0 ? droppedCount.getAndSet(0) : 0;
-        if (droppedSinceLastLog > 0) {
-            LOG.warn("{} trace or event messages were dropped", droppedSinceLastLog);
+        long dropped = inFlightBytes.addAndGet(-bytes) == 0 ? droppedCount.getAndSet(0) : 0;
+        if (dropped > 0) {
+            LOG.warn("{} trace or event messages were dropped", dropped);
         }
     }
 }

@@ -30,7 +30,7 @@ public final class PublishPath {
     private final Router router;
     private final Firehose firehose;
     private final PublishServices services;
-    private final @Nullable UserContext userContext;
+    private final @Nullable UserContext user;
 
     /** The exchange for which the write permission was checked in this batch. */
     private @Nullable String allowedExchange;
@@ -39,8 +39,8 @@ public final class PublishPath {
 
     /** The publishing user's permissions, trace context and counters. Absent when the broker itself publishes. */
     record UserContext(
-            PermissionChecker permissionChecker,
-            Supplier<Firehose.TraceContext> traceContext,
+            PermissionChecker permissions,
+            Supplier<Firehose.TraceContext> trace,
             PublishServices.PublishRecorder counts) {}
 
     /** Assigns each copy of a message the sequence number under which its result is reported. */
@@ -56,13 +56,13 @@ public final class PublishPath {
             Router router,
             Firehose firehose,
             PublishServices services,
-            @Nullable UserContext userContext) {
+            @Nullable UserContext user) {
         this.source = source;
         this.vhost = vhost;
         this.router = router;
         this.firehose = firehose;
         this.services = services;
-        this.userContext = userContext;
+        this.user = user;
     }
 
     /** Returns the reason why the publisher is blocked, or null if it is not. May be called from any thread. */
@@ -147,8 +147,7 @@ public final class PublishPath {
     private void checkPermissions(String exchange, String routingKey) {
         if (source.has(Rule.PERMISSIONS)) {
             if (!exchange.equals(allowedExchange)) {
-                allowedKeys =
-                        requireNonNull(userContext).permissionChecker.checkPublish(new ExchangeName(vhost, exchange));
+                allowedKeys = requireNonNull(user).permissions.checkPublish(new ExchangeName(vhost, exchange));
                 allowedExchange = exchange;
             }
             allowedKeys.check(routingKey);
@@ -173,13 +172,12 @@ public final class PublishPath {
             return;
         }
         MessageProperties properties = MessageProperties.of(message);
-        String claimedUserId = properties.text(Property.USER_ID);
-        String requiredUserId = claimedUserId != null && source.has(Rule.USER_ID)
-                ? requireNonNull(userContext).permissionChecker.requiredUserId()
+        String claimed = properties.text(Property.USER_ID);
+        String required = claimed != null && source.has(Rule.USER_ID)
+                ? requireNonNull(user).permissions.requiredUserId()
                 : null;
-        if (requiredUserId != null && !requiredUserId.equals(claimedUserId)) {
-            throwIfInvalid("user_id property set to '" + claimedUserId + "' but authenticated user was '"
-                    + requiredUserId + "'");
+        if (required != null && !required.equals(claimed)) {
+            throwIfInvalid("user_id property set to '" + claimed + "' but authenticated user was '" + required + "'");
         }
         throwIfInvalid(source.has(Rule.EXPIRATION) ? Expiration.validate(properties) : null);
     }
@@ -196,32 +194,31 @@ public final class PublishPath {
      *
      * @param isRedelivered see {@link QueueHandle#publishRedelivered}
      */
-    public void send(
-            Publisher publisher, SequenceAssigner sequenceAssigner, RoutedMessage routed, boolean isRedelivered) {
+    public void send(Publisher publisher, SequenceAssigner assigner, RoutedMessage routed, boolean isRedelivered) {
         List<QueueHandle> queues = routed.queues();
         Message message = routed.message().isWorthSharing(queues.size())
                 ? routed.message().asShared()
                 : routed.message();
         if (source.has(Rule.STATISTICS)) {
-            requireNonNull(userContext).counts.recordPublish(vhost, message.exchange(), queues.size());
+            requireNonNull(user).counts.recordPublish(vhost, message.exchange(), queues.size());
         }
         // A shovel that moves traces within their vhost would otherwise create a feedback loop.
         if (source.has(Rule.TRACING)
                 && firehose.isEnabled()
                 && !(source == PublishSource.BRIDGE && Firehose.isTrace(message))) {
-            firehose.tracePublish(requireNonNull(userContext).traceContext.get(), routed);
+            firehose.tracePublish(requireNonNull(user).trace.get(), routed);
         }
         for (int i = 0; i < queues.size(); i++) {
             QueueHandle queue = queues.get(i);
             if (isRedelivered) {
-                queue.publishRedelivered(publisher, sequenceAssigner.numberFor(queue, message), message);
+                queue.publishRedelivered(publisher, assigner.numberFor(queue, message), message);
             } else {
-                queue.publish(publisher, sequenceAssigner.numberFor(queue, message), message);
+                queue.publish(publisher, assigner.numberFor(queue, message), message);
             }
         }
         List<ReplyAddress> replies = routed.replies();
         for (int i = 0; i < replies.size(); i++) {
-            services.replies().deliver(publisher, sequenceAssigner.numberFor(null, message), replies.get(i), message);
+            services.replies().deliver(publisher, assigner.numberFor(null, message), replies.get(i), message);
         }
     }
 }

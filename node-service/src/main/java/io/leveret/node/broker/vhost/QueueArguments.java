@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates a queue's x-arguments when it is created. Unknown arguments are kept and have no effect. Deterministic. */
 final class QueueArguments {
-    private static final String DEAD_LETTER_EXCHANGE = "x-dead-letter-exchange";
+    private static final String DLX_ARGUMENT = "x-dead-letter-exchange";
     /** Maximum value of x-expires and x-message-ttl, in milliseconds: ten years. */
     private static final long MAX_TTL_MILLIS = 315_360_000_000L;
 
@@ -41,27 +41,26 @@ final class QueueArguments {
     }
 
     /** Returns an error message if the arguments are invalid. */
-    static Optional<String> validate(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
-        if (arguments.containsKey(DelayQueue.MARKER_ARGUMENT)) {
+    static Optional<String> validate(QueueName queue, Map<String, ? extends @Nullable Object> args) {
+        if (args.containsKey(DelayQueue.MARKER_ARGUMENT)) {
             return Optional.of("invalid arg '" + DelayQueue.MARKER_ARGUMENT + "' for queue " + queue
                     + ": only the broker sets it");
         }
-        Optional<String> typeError = checkQueueType(queue, arguments);
+        Optional<String> typeError = checkQueueType(queue, args);
         if (typeError.isPresent()) {
             return typeError;
         }
-        if (arguments.containsKey(DEAD_LETTER_EXCHANGE) && !(arguments.get(DEAD_LETTER_EXCHANGE) instanceof String)) {
-            return Optional.of("invalid type '" + FieldTableCodec.typeName(arguments.get(DEAD_LETTER_EXCHANGE))
-                    + "' for arg '" + DEAD_LETTER_EXCHANGE + "' in queue " + queue);
+        if (args.containsKey(DLX_ARGUMENT) && !(args.get(DLX_ARGUMENT) instanceof String)) {
+            return Optional.of("invalid type '" + FieldTableCodec.typeName(args.get(DLX_ARGUMENT)) + "' for arg '"
+                    + DLX_ARGUMENT + "' in queue " + queue);
         }
-        Optional<String> lengthError = checkLength(arguments.get(DEAD_LETTER_EXCHANGE));
-        if (lengthError.isPresent()) {
-            return lengthError.map(
-                    detail -> "invalid arg '" + DEAD_LETTER_EXCHANGE + "' for queue " + queue + ": " + detail);
+        Optional<String> tooLong = checkLength(args.get(DLX_ARGUMENT));
+        if (tooLong.isPresent()) {
+            return tooLong.map(detail -> "invalid arg '" + DLX_ARGUMENT + "' for queue " + queue + ": " + detail);
         }
         for (Map.Entry<String, Rule> entry : RULES.entrySet()) {
-            if (arguments.containsKey(entry.getKey())) {
-                Optional<String> error = entry.getValue().validate(arguments.get(entry.getKey()), arguments);
+            if (args.containsKey(entry.getKey())) {
+                Optional<String> error = entry.getValue().validate(args.get(entry.getKey()), args);
                 if (error.isPresent()) {
                     return error.map(
                             detail -> "invalid arg '" + entry.getKey() + "' for queue " + queue + ": " + detail);
@@ -72,13 +71,13 @@ final class QueueArguments {
     }
 
     /** Rejects arguments that this queue type does not support, because they would have no effect. */
-    private static Optional<String> checkQueueType(QueueName queue, Map<String, ? extends @Nullable Object> arguments) {
-        Object keyword = arguments.get(QueueType.ARGUMENT);
+    private static Optional<String> checkQueueType(QueueName queue, Map<String, ? extends @Nullable Object> args) {
+        Object keyword = args.get(QueueType.ARGUMENT);
         QueueType type = QueueType.of(keyword);
         if (keyword != null && !type.hasKeyword(keyword)) {
             return Optional.empty(); // the invalid type is reported by its own rule
         }
-        return arguments.keySet().stream()
+        return args.keySet().stream()
                 .filter(type.inapplicableArguments()::contains)
                 .sorted()
                 .findFirst()
@@ -89,7 +88,7 @@ final class QueueArguments {
         Map<String, Rule> rules = new LinkedHashMap<>();
         rules.put(
                 "x-expires",
-                (value, allArguments) -> checkInteger(value).or(() -> {
+                (value, args) -> checkInteger(value).or(() -> {
                     long millis = asLong(value);
                     return millis == 0
                             ? Optional.of("{value_zero,0}")
@@ -98,9 +97,9 @@ final class QueueArguments {
         rules.put("x-message-ttl", numberUpTo(MAX_TTL_MILLIS, "value_too_large"));
         rules.put(
                 "x-dead-letter-routing-key",
-                (value, allArguments) -> checkString(value)
+                (value, args) -> checkString(value)
                         .or(() -> checkLength(value))
-                        .or(() -> allArguments.containsKey(DEAD_LETTER_EXCHANGE)
+                        .or(() -> args.containsKey(DLX_ARGUMENT)
                                 ? Optional.empty()
                                 : Optional.of("routing_key_but_no_dlx_defined")));
         rules.put("x-dead-letter-strategy", oneOfOrError("invalid_dlx_strategy", "at-most-once", "at-least-once"));
@@ -111,7 +110,7 @@ final class QueueArguments {
         rules.put("x-queue-mode", oneOf("queue mode", "default", "lazy"));
         rules.put(
                 "x-queue-version",
-                (value, allArguments) -> checkInteger(value).or(() -> {
+                (value, args) -> checkInteger(value).or(() -> {
                     long version = asLong(value);
                     return version == 1 || version == 2
                             ? Optional.empty()
@@ -119,7 +118,7 @@ final class QueueArguments {
                 }));
         rules.put(
                 "x-single-active-consumer",
-                (value, allArguments) -> value instanceof Boolean ? Optional.empty() : unacceptableType(value));
+                (value, args) -> value instanceof Boolean ? Optional.empty() : unacceptableType(value));
         rules.put("x-queue-master-locator", oneOf("queue leader locator", "client-local", "min-masters", "random"));
         rules.put(
                 "x-queue-leader-locator",
@@ -129,7 +128,7 @@ final class QueueArguments {
         rules.put("x-delivery-limit", numberUpTo(Long.MAX_VALUE, ""));
         rules.put(
                 "x-quorum-initial-group-size",
-                (value, allArguments) -> checkInteger(value)
+                (value, args) -> checkInteger(value)
                         .or(() -> asLong(value) == 0
                                 ? Optional.of("{value_zero,0}")
                                 : checkRange(asLong(value), Long.MAX_VALUE, "")));
@@ -142,18 +141,18 @@ final class QueueArguments {
     }
 
     private static Rule numberUpTo(long max, String errorTag) {
-        return (value, allArguments) -> checkInteger(value).or(() -> checkRange(asLong(value), max, errorTag));
+        return (value, args) -> checkInteger(value).or(() -> checkRange(asLong(value), max, errorTag));
     }
 
     private static Rule oneOf(String label, String... allowedValues) {
-        return (value, allArguments) -> checkString(value)
+        return (value, args) -> checkString(value)
                 .or(() -> List.of(allowedValues).contains(value)
                         ? Optional.empty()
                         : Optional.of("\"unsupported " + label + " '" + value + "'\""));
     }
 
     private static Rule oneOfOrError(String error, String... allowedValues) {
-        return (value, allArguments) -> checkString(value)
+        return (value, args) -> checkString(value)
                 .or(() -> List.of(allowedValues).contains(value) ? Optional.empty() : Optional.of(error));
     }
 
@@ -188,6 +187,6 @@ final class QueueArguments {
     /** Validates one argument, returning an error message if it is invalid. */
     @FunctionalInterface
     private interface Rule {
-        Optional<String> validate(@Nullable Object value, Map<String, ? extends @Nullable Object> allArguments);
+        Optional<String> validate(@Nullable Object value, Map<String, ? extends @Nullable Object> args);
     }
 }

@@ -44,14 +44,14 @@ final class QueueDeclarations {
     private final VhostName vhost;
     private final VhostServices services;
     private final DefinitionSubmitter submitter;
-    private final ExclusiveQueues exclusiveQueues;
+    private final ExclusiveQueues exclusives;
 
     QueueDeclarations(
-            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusiveQueues) {
+            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusives) {
         this.vhost = vhost;
         this.services = services;
         this.submitter = submitter;
-        this.exclusiveQueues = exclusiveQueues;
+        this.exclusives = exclusives;
     }
 
     /**
@@ -59,7 +59,7 @@ final class QueueDeclarations {
      * queues while those of its old connection are still being deleted.
      */
     CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner) {
-        CompletableFuture<?> deletion = exclusiveQueues.pendingDeletion(name(requested));
+        CompletableFuture<?> deletion = exclusives.pendingDeletion(name(requested));
         if (deletion == null) {
             return declare(requested, owner, MAX_DECLARE_ATTEMPTS);
         }
@@ -80,9 +80,9 @@ final class QueueDeclarations {
         if (isStale()) {
             return whenCurrent().thenCompose(current -> declare(requested, owner, attemptsLeft));
         }
-        QueueHandle previousHandle = services.queues().find(name(requested));
+        QueueHandle previous = services.queues().find(name(requested));
         return declareOnce(requested, owner).exceptionallyCompose(error -> {
-            return attemptsLeft > 1 && isNotFound(error) && isDeletedOrReplaced(name(requested), previousHandle)
+            return attemptsLeft > 1 && isNotFound(error) && isDeletedOrReplaced(name(requested), previous)
                     ? declare(requested, owner, attemptsLeft - 1)
                     : failed(DefinitionSubmitter.translate(error));
         });
@@ -97,25 +97,25 @@ final class QueueDeclarations {
         return DefinitionSubmitter.whenCurrent(services.definitions());
     }
 
-    private boolean isDeletedOrReplaced(QueueName name, @Nullable QueueHandle previousHandle) {
+    private boolean isDeletedOrReplaced(QueueName name, @Nullable QueueHandle previous) {
         return services.definitions().image().queue(name) == null
-                || !Objects.equals(previousHandle, services.queues().find(name));
+                || !Objects.equals(previous, services.queues().find(name));
     }
 
     /**
-     * Checks that a declaration is equivalent to the existing queue. Fails with {@code errorIfAbsent} if there is none.
+     * Checks that a declaration is equivalent to the existing queue. Fails with {@code absentError} if there is none.
      */
     CompletionStage<DeclaredQueue> declareExisting(
-            QueueDeclaration requested, String owner, RuntimeException errorIfAbsent) {
+            QueueDeclaration requested, String owner, RuntimeException absentError) {
         if (isStale()) {
-            return whenCurrent().thenCompose(current -> declareExisting(requested, owner, errorIfAbsent));
+            return whenCurrent().thenCompose(current -> declareExisting(requested, owner, absentError));
         }
         QueueDefinition queue = definition(requested);
         QueueOwner queueOwner = requested.isExclusive() ? parseOwner(owner) : null;
         return imageForQueue(queue.name()).thenCompose(image -> {
             QueueDefinition current = image.queue(queue.name());
             return current == null
-                    ? failed(errorIfAbsent)
+                    ? failed(absentError)
                     : redeclare(current, queue, Objects.equals(image.owner(queue.name()), queueOwner));
         });
     }
@@ -125,21 +125,21 @@ final class QueueDeclarations {
     }
 
     private QueueDefinition definition(QueueDeclaration requested) {
-        Map<String, Object> arguments = new HashMap<>(requested.arguments());
+        Map<String, Object> args = new HashMap<>(requested.arguments());
         String type = services.definitions().image().vhostSettings(vhost).defaultQueueType();
         boolean usesDefaultType = requested.isDurable()
                 && !requested.isExclusive()
                 && !requested.isAutoDelete()
                 && !isStandbyQueue(requested);
         if (type != null && usesDefaultType) {
-            arguments.putIfAbsent(QueueType.ARGUMENT, type);
+            args.putIfAbsent(QueueType.ARGUMENT, type);
         }
         return new QueueDefinition(
                 name(requested),
                 requested.isDurable() && !requested.isExclusive(), // an exclusive queue is deleted with its connection
                 requested.isExclusive(),
                 requested.isAutoDelete(),
-                Collections.unmodifiableMap(arguments));
+                Collections.unmodifiableMap(args));
     }
 
     private CompletionStage<DeclaredQueue> declareOnce(QueueDeclaration requested, String owner) {
@@ -166,7 +166,7 @@ final class QueueDeclarations {
         }
         CompletionStage<Outcome> submitted = submitter.submit(new DefinitionChange.DeclareQueue(queue, queueOwner));
         if (queueOwner != null) {
-            exclusiveQueues.trackDeclaration(owner, name, submitted);
+            exclusives.trackDeclaration(owner, name, submitted);
         }
         return submitted.thenCompose(outcome -> outcome.kind() == Outcome.Kind.CREATED
                 ? services.queues().whenReady(name).thenApply(ignored -> new DeclaredQueue(name, ZERO_COUNTS))
@@ -190,13 +190,13 @@ final class QueueDeclarations {
     }
 
     private CompletionStage<DeclaredQueue> redeclare(
-            QueueDefinition current, QueueDefinition requested, boolean isSameOwner) {
-        String difference = EquivalenceCheck.findDifference(current, requested);
-        if (isSameOwner && difference == null) {
+            QueueDefinition current, QueueDefinition queue, boolean sameOwner) {
+        String mismatch = EquivalenceCheck.findDifference(current, queue);
+        if (sameOwner && mismatch == null) {
             return afterPropagation(withCounts(current.name()));
         }
-        CompletionStage<DeclaredQueue> refusal = isSameOwner && difference != null
-                ? refused(Kind.PRECONDITION_FAILED, difference)
+        CompletionStage<DeclaredQueue> refusal = sameOwner && mismatch != null
+                ? refused(Kind.PRECONDITION_FAILED, mismatch)
                 : queueLocked(current.name());
         return current.isAutoDelete() ? refuseUnlessDeleted(current.name(), refusal) : refusal;
     }
@@ -206,9 +206,9 @@ final class QueueDeclarations {
      * queue does not respond to the request for its counts, which fails once it is deleted.
      */
     private CompletionStage<DeclaredQueue> refuseUnlessDeleted(QueueName name, CompletionStage<DeclaredQueue> refusal) {
-        QueueHandle previousHandle = services.queues().find(name);
+        QueueHandle previous = services.queues().find(name);
         return withCounts(name)
-                .handle((declared, error) -> error != null && isDeletedOrReplaced(name, previousHandle)
+                .handle((declared, error) -> error != null && isDeletedOrReplaced(name, previous)
                         ? DefinitionSubmitter.<DeclaredQueue>failed(DefinitionSubmitter.translate(error))
                         : refusal)
                 .thenCompose(stage -> stage);
@@ -243,7 +243,7 @@ final class QueueDeclarations {
         return handle == null ? queueNotFound(name) : CompletableFuture.completedFuture(handle);
     }
 
-    CompletionStage<Long> delete(QueueName name, boolean isIfUnused, boolean isIfEmpty, String owner) {
+    CompletionStage<Long> delete(QueueName name, boolean ifUnused, boolean ifEmpty, String owner) {
         return imageForQueue(name).thenCompose(image -> {
             if (image.queue(name) == null) {
                 return CompletableFuture.completedFuture(0L);
@@ -251,17 +251,17 @@ final class QueueDeclarations {
             if (isLocked(image, name, owner)) {
                 return queueLocked(name);
             }
-            return countsBeforeDelete(name, isIfUnused || isIfEmpty)
-                    .thenCompose(counts -> deleteIfAllowed(name, counts, isIfUnused, isIfEmpty));
+            return countsBeforeDelete(name, ifUnused || ifEmpty)
+                    .thenCompose(counts -> deleteIfAllowed(name, counts, ifUnused, ifEmpty));
         });
     }
 
     private CompletionStage<Long> deleteIfAllowed(
-            QueueName name, QueueCounts counts, boolean isIfUnused, boolean isIfEmpty) {
-        if (isIfEmpty && counts.ready() > 0) {
+            QueueName name, QueueCounts counts, boolean ifUnused, boolean ifEmpty) {
+        if (ifEmpty && counts.ready() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " not empty");
         }
-        if (isIfUnused && counts.consumers() > 0) {
+        if (ifUnused && counts.consumers() > 0) {
             return refused(Kind.PRECONDITION_FAILED, "queue " + name + " in use");
         }
         return submitter
@@ -317,7 +317,7 @@ final class QueueDeclarations {
     }
 
     CompletionStage<Void> deleteExclusiveQueues(String owner) {
-        return exclusiveQueues
+        return exclusives
                 .remove(owner)
                 .thenCompose(names -> CompletableFuture.allOf(
                         names.stream().map(name -> deleteAndTrack(name, owner)).toArray(CompletableFuture<?>[]::new)));
@@ -325,19 +325,17 @@ final class QueueDeclarations {
 
     private CompletableFuture<?> deleteAndTrack(QueueName name, String owner) {
         CompletableFuture<?> done = deleteOrphan(name, owner);
-        exclusiveQueues.trackDeletion(name, done);
+        exclusives.trackDeletion(name, done);
         return done;
     }
 
     private CompletableFuture<?> deleteOrphan(QueueName name, String owner) {
-        DefinitionSubmitter internalSubmitter =
-                new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
+        DefinitionSubmitter internal = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
         // A declaration whose response was lost may still have been committed, so catch up first.
         return services.definitions()
                 .fetchLatest()
                 .thenCompose(image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
-                        ? internalSubmitter
-                                .submit(new DefinitionChange.DeleteQueue(name))
+                        ? internal.submit(new DefinitionChange.DeleteQueue(name))
                                 .thenApply(outcome -> true)
                         : CompletableFuture.completedFuture(true))
                 .exceptionallyCompose(error -> {

@@ -73,30 +73,29 @@ final class RouteCache {
         }
         DefinitionsImage image = generation.image;
         // The name of an alternate or dead-letter exchange may be invalid.
-        ExchangeDefinition definition = ShortString.fits(name) ? image.exchange(new ExchangeName(vhost, name)) : null;
-        if (definition == null) {
+        ExchangeDefinition exchange = ShortString.fits(name) ? image.exchange(new ExchangeName(vhost, name)) : null;
+        if (exchange == null) {
             return null;
         }
-        Entry newEntry = new Entry(
-                generation,
-                new Exchange(definition, alternateExchange(definition, image), image.bindingsFrom(definition.name())));
+        Entry entry = new Entry(
+                generation, new Exchange(exchange, alternateOf(exchange, image), image.bindingsFrom(exchange.name())));
         generation
                 .entries
                 .computeIfAbsent(vhost, key -> new ConcurrentHashMap<>())
-                .put(name, newEntry);
-        return newEntry;
+                .put(name, entry);
+        return entry;
     }
 
-    private @Nullable String alternateExchange(ExchangeDefinition definition, DefinitionsImage image) {
-        return definition.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
+    private @Nullable String alternateOf(ExchangeDefinition exchange, DefinitionsImage image) {
+        return exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
                 ? argument
-                : policies.forExchange(image, definition.name()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
+                : policies.forExchange(image, exchange.name()).stringValue(PolicyKeys.ALTERNATE_EXCHANGE);
     }
 
     /** Routes a message, and caches the result if it is valid for other messages too. */
-    List<QueueName> route(Entry entry, RoutingInput keys) {
+    List<QueueName> route(Entry entry, RoutingInput input) {
         VhostName vhost = entry.exchange.definition().name().vhost();
-        MessageRouter.Result result = MessageRouter.route(entry.exchange, keys, name -> {
+        MessageRouter.Result result = MessageRouter.route(entry.exchange, input, name -> {
             Entry other = find(vhost, name, entry.generation);
             return other == null ? null : other.exchange;
         });
@@ -106,19 +105,19 @@ final class RouteCache {
                 queues.add(new QueueName(vhost, name));
             }
         }
-        String key = keys.routingKeys().get(0);
+        String key = input.routingKeys().get(0);
         if (result.dependency() == RouteDependency.NOTHING) {
             entry.keyIndependentRoute = queues;
-            addToSize(entry.generation, "", queues);
+            charge(entry.generation, "", queues);
         } else if (result.dependency() == RouteDependency.KEYS
-                && keys.routingKeys().size() == 1) {
+                && input.routingKeys().size() == 1) {
             entry.byKey.put(key, queues);
-            addToSize(entry.generation, key, queues);
+            charge(entry.generation, key, queues);
         }
         return queues;
     }
 
-    private void addToSize(Generation generation, String key, List<QueueName> queues) {
+    private void charge(Generation generation, String key, List<QueueName> queues) {
         long bytes = ROUTE_BYTES + (long) Character.BYTES * key.length() + (long) QUEUE_BYTES * queues.size();
         if (generation.bytes.addAndGet(bytes) > MAX_BYTES) {
             clear();

@@ -69,24 +69,23 @@ final class Router {
         }
         List<QueueName> queues = entry.cachedRoute(message.routingKey());
         if (queues == null) {
-            MessageProperties properties = MessageProperties.of(message);
-            queues = routeCache.route(
-                    entry, new RoutingInput(List.of(message.routingKey()), properties.headers(), properties));
+            MessageProperties props = MessageProperties.of(message);
+            queues = routeCache.route(entry, new RoutingInput(List.of(message.routingKey()), props.headers(), props));
         }
-        return new RoutedMessage(message, resolveHandles(queues));
+        return new RoutedMessage(message, handlesOf(queues));
     }
 
     /** Adds the vhost's standby queue, if it has one and the message is routed to a durable queue. */
     RoutedMessage withStandbyQueue(RoutedMessage routed) {
-        QueueHandle standbyQueue =
+        QueueHandle standby =
                 routed.queues().isEmpty() ? null : services.queues().find(standbyQueueName);
-        if (standbyQueue == null
-                || routed.queues().contains(standbyQueue)
+        if (standby == null
+                || routed.queues().contains(standby)
                 || routed.queues().stream().noneMatch(this::isDurable)) {
             return routed;
         }
         List<QueueHandle> queues = new ArrayList<>(routed.queues());
-        queues.add(standbyQueue);
+        queues.add(standby);
         return new RoutedMessage(routed.message(), queues, routed.replies());
     }
 
@@ -99,7 +98,7 @@ final class Router {
     RoutedMessage refreshHandles(RoutedMessage earlier) {
         return new RoutedMessage(
                 earlier.message(),
-                resolveHandles(earlier.queues().stream().map(QueueHandle::name).toList()),
+                handlesOf(earlier.queues().stream().map(QueueHandle::name).toList()),
                 earlier.replies());
     }
 
@@ -114,8 +113,8 @@ final class Router {
     }
 
     private RoutedMessage routeWithCcHeaders(Message message, RouteCache.@Nullable Entry entry) {
-        MessageProperties properties = MessageProperties.of(message);
-        Map<String, @Nullable Object> headers = properties.headers();
+        MessageProperties props = MessageProperties.of(message);
+        Map<String, @Nullable Object> headers = props.headers();
         CcHeaders.validate(headers).ifPresent(error -> {
             throw new BrokerException(Kind.PRECONDITION_FAILED, error);
         });
@@ -126,14 +125,14 @@ final class Router {
                                 .filter(MessageRouter::isAddressable)
                                 .map(this::name)
                                 .toList()
-                : routeCache.route(entry, new RoutingInput(keys, headers, properties));
+                : routeCache.route(entry, new RoutingInput(keys, headers, props));
         // A node on an earlier release would expose BCC to consumers, but delay queues have none.
         boolean keepBcc =
                 services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
                         || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);
         return new RoutedMessage(
                 keepBcc ? message : CcHeaders.withoutBcc(message),
-                resolveHandles(queues),
+                handlesOf(queues),
                 entry == null ? replyAddresses(keys) : List.of());
     }
 
@@ -150,10 +149,10 @@ final class Router {
         return addresses;
     }
 
-    private List<QueueHandle> resolveHandles(List<QueueName> queues) {
+    private List<QueueHandle> handlesOf(List<QueueName> queues) {
         if (queues.size() == 1) {
-            QueueHandle singleHandle = services.queues().find(queues.get(0));
-            return singleHandle == null ? List.of() : List.of(singleHandle);
+            QueueHandle handle = services.queues().find(queues.get(0));
+            return handle == null ? List.of() : List.of(handle);
         }
         List<QueueHandle> handles = new ArrayList<>(queues.size());
         for (QueueName queue : queues) {

@@ -52,18 +52,18 @@ public final class VirtualHost {
             VhostName name,
             VhostServices services,
             LongAdder declareCount,
-            InternalPublisher tracePublisher,
-            RouteCache routeCache) {
+            InternalPublisher tracer,
+            RouteCache routes) {
         this.name = name;
         this.services = services;
         this.declareCount = declareCount;
-        this.router = new Router(name, services, routeCache);
+        this.router = new Router(name, services, routes);
         this.policies = new PolicyMatcherCache();
         this.firehose = new Firehose(
                 services.publishing().node(),
                 name,
                 services.definitions(),
-                message -> tracePublisher.publish(publishPath(PublishSource.NOTICE), message));
+                message -> tracer.publish(publishPath(PublishSource.NOTICE), message));
         this.exclusiveQueues = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter submitter = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
         this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues);
@@ -107,24 +107,23 @@ public final class VirtualHost {
 
     /** Creates the path for a user's messages, which are counted in the node's totals. */
     public PublishPath publishPath(
-            PublishSource source, PermissionChecker permissionChecker, Supplier<Firehose.TraceContext> traceContext) {
-        return publishPath(
-                source, permissionChecker, traceContext, services.publishing().totals());
+            PublishSource source, PermissionChecker permissions, Supplier<Firehose.TraceContext> trace) {
+        return publishPath(source, permissions, trace, services.publishing().totals());
     }
 
     /** Creates the path for a publisher that has its own counters. */
     public PublishPath publishPath(
             PublishSource source,
-            PermissionChecker permissionChecker,
-            Supplier<Firehose.TraceContext> traceContext,
-            PublishServices.PublishRecorder publishRecorder) {
+            PermissionChecker permissions,
+            Supplier<Firehose.TraceContext> trace,
+            PublishServices.PublishRecorder recorder) {
         return new PublishPath(
                 source,
                 name,
                 router,
                 firehose,
                 services.publishing(),
-                new PublishPath.UserContext(permissionChecker, traceContext, publishRecorder));
+                new PublishPath.UserContext(permissions, trace, recorder));
     }
 
     /** Refreshes an earlier routing result: drops deleted queues, and replaces redeclared ones. */
@@ -149,21 +148,21 @@ public final class VirtualHost {
         return prefix + "-" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    public CompletionStage<DeclaredQueue> declareQueue(QueueDeclaration declaration, String owner) {
-        return declareQueue(declaration, owner, null);
+    public CompletionStage<DeclaredQueue> declareQueue(QueueDeclaration request, String owner) {
+        return declareQueue(request, owner, null);
     }
 
     /**
      * Declares a queue for a user who may not be allowed to create it.
      *
-     * @param errorIfAbsent the exception to fail with if there is no such queue; null if the user may create it
+     * @param absentError the exception to fail with if there is no such queue; null if the user may create it
      */
     public CompletionStage<DeclaredQueue> declareQueue(
-            QueueDeclaration declaration, String owner, @Nullable RuntimeException errorIfAbsent) {
+            QueueDeclaration request, String owner, @Nullable RuntimeException absentError) {
         declareCount.increment();
-        return errorIfAbsent == null
-                ? queues.declare(declaration, owner)
-                : queues.declareExisting(declaration, owner, errorIfAbsent);
+        return absentError == null
+                ? queues.declare(request, owner)
+                : queues.declareExisting(request, owner, absentError);
     }
 
     /** Handles a passive queue.declare. */
@@ -172,8 +171,8 @@ public final class VirtualHost {
     }
 
     /** Deletes a queue, and returns its message count, or 0 if there is no such queue. */
-    public CompletionStage<Long> deleteQueue(String queue, boolean isIfUnused, boolean isIfEmpty, String owner) {
-        return queues.delete(queueName(queue), isIfUnused, isIfEmpty, owner);
+    public CompletionStage<Long> deleteQueue(String queue, boolean ifUnused, boolean ifEmpty, String owner) {
+        return queues.delete(queueName(queue), ifUnused, ifEmpty, owner);
     }
 
     /** Removes the ready messages of a queue, and returns their number. */
@@ -210,33 +209,32 @@ public final class VirtualHost {
     }
 
     public CompletionStage<Void> bindQueue(
-            String queue, String exchange, String bindingKey, Map<String, Object> arguments, String owner) {
+            String queue, String exchange, String key, Map<String, Object> args, String owner) {
         if (QueueKind.of(queue).isInternal()) {
             return DefinitionSubmitter.refused(
                     BrokerException.Kind.ACCESS_REFUSED, "cannot bind internal queue " + queueName(queue));
         }
         return queues.checkAccess(queueName(queue), owner)
-                .thenCompose(ignored -> exchanges.bind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
+                .thenCompose(ignored -> exchanges.bind(binding(exchange, Kind.QUEUE, queue, key, args)));
     }
 
     public CompletionStage<Void> unbindQueue(
-            String queue, String exchange, String bindingKey, Map<String, Object> arguments, String owner) {
+            String queue, String exchange, String key, Map<String, Object> args, String owner) {
         return queues.checkAccess(queueName(queue), owner)
-                .thenCompose(ignored -> exchanges.unbind(binding(exchange, Kind.QUEUE, queue, bindingKey, arguments)));
+                .thenCompose(ignored -> exchanges.unbind(binding(exchange, Kind.QUEUE, queue, key, args)));
     }
 
-    public CompletionStage<Void> declareExchange(ExchangeDefinition definition) {
-        return declareExchange(definition, null);
+    public CompletionStage<Void> declareExchange(ExchangeDefinition exchange) {
+        return declareExchange(exchange, null);
     }
 
     /**
      * Declares an exchange for a user who may not be allowed to create it.
      *
-     * @param errorIfAbsent the exception to fail with if there is no such exchange; null if the user may create it
+     * @param absentError the exception to fail with if there is no such exchange; null if the user may create it
      */
-    public CompletionStage<Void> declareExchange(
-            ExchangeDefinition definition, @Nullable RuntimeException errorIfAbsent) {
-        return exchanges.declare(definition, errorIfAbsent);
+    public CompletionStage<Void> declareExchange(ExchangeDefinition exchange, @Nullable RuntimeException absentError) {
+        return exchanges.declare(exchange, absentError);
     }
 
     /** Handles a passive exchange.declare. */
@@ -244,18 +242,17 @@ public final class VirtualHost {
         return exchanges.declarePassive(new ExchangeName(name, exchange));
     }
 
-    public CompletionStage<Void> deleteExchange(String exchange, boolean isIfUnused) {
-        return exchanges.delete(new ExchangeName(name, exchange), isIfUnused);
+    public CompletionStage<Void> deleteExchange(String exchange, boolean ifUnused) {
+        return exchanges.delete(new ExchangeName(name, exchange), ifUnused);
     }
 
-    public CompletionStage<Void> bindExchange(
-            String destination, String source, String bindingKey, Map<String, Object> arguments) {
-        return exchanges.bind(binding(source, Kind.EXCHANGE, destination, bindingKey, arguments));
+    public CompletionStage<Void> bindExchange(String destination, String source, String key, Map<String, Object> args) {
+        return exchanges.bind(binding(source, Kind.EXCHANGE, destination, key, args));
     }
 
     public CompletionStage<Void> unbindExchange(
-            String destination, String source, String bindingKey, Map<String, Object> arguments) {
-        return exchanges.unbind(binding(source, Kind.EXCHANGE, destination, bindingKey, arguments));
+            String destination, String source, String key, Map<String, Object> args) {
+        return exchanges.unbind(binding(source, Kind.EXCHANGE, destination, key, args));
     }
 
     /** Deletes the exclusive queues of a closed connection. Never fails; retries while the cluster is unavailable. */
@@ -268,8 +265,7 @@ public final class VirtualHost {
     }
 
     private BindingDefinition binding(
-            String source, Kind kind, String destination, String bindingKey, Map<String, Object> arguments) {
-        return new BindingDefinition(
-                new ExchangeName(name, source), new Destination(kind, destination), bindingKey, arguments);
+            String source, Kind kind, String destination, String key, Map<String, Object> args) {
+        return new BindingDefinition(new ExchangeName(name, source), new Destination(kind, destination), key, args);
     }
 }

@@ -23,14 +23,14 @@ public final class VirtualHosts {
     private final VhostServices services;
     private final LongAdder declareCount = new LongAdder();
     private final AtomicLong serials = new AtomicLong(FIRST_SERIAL);
-    private final InternalPublisher tracePublisher;
+    private final InternalPublisher tracer;
     private final InternalPublisher eventPublisher;
     private final RouteCache routeCache = new RouteCache();
-    private final ConcurrentMap<VhostName, VirtualHost> vhostsByName = new ConcurrentHashMap<>();
+    private final ConcurrentMap<VhostName, VirtualHost> vhosts = new ConcurrentHashMap<>();
 
     public VirtualHosts(VhostServices services) {
         this.services = services;
-        this.tracePublisher = new InternalPublisher(newPublisher(services.timers(), false));
+        this.tracer = new InternalPublisher(newPublisher(services.timers(), false));
         this.eventPublisher = new InternalPublisher(newPublisher(services.timers(), false));
         services.definitions().addListener(this::onDefinitionsChanged);
     }
@@ -38,9 +38,9 @@ public final class VirtualHosts {
     private void onDefinitionsChanged(DefinitionsDelta delta, DefinitionsImage image) {
         routeCache.clear();
         if (delta.isReload()) {
-            vhostsByName.keySet().removeIf(name -> image.vhost(name) == null);
+            vhosts.keySet().removeIf(name -> image.vhost(name) == null);
         }
-        delta.vhostsDeleted().forEach(vhostsByName::remove);
+        delta.vhostsDeleted().forEach(vhosts::remove);
     }
 
     /** Returns a serial number for an owner that is not a client connection, unique while the broker runs. */
@@ -85,11 +85,10 @@ public final class VirtualHosts {
     /** Returns the vhost, or null if it is not in the local metadata. The instance is reused while it exists. */
     public @Nullable VirtualHost find(VhostName name) {
         if (services.definitions().image().vhost(name) == null) {
-            vhostsByName.remove(name);
+            vhosts.remove(name);
             return null;
         }
-        return vhostsByName.computeIfAbsent(
-                name, key -> new VirtualHost(key, services, declareCount, tracePublisher, routeCache));
+        return vhosts.computeIfAbsent(name, key -> new VirtualHost(key, services, declareCount, tracer, routeCache));
     }
 
     /** Like {@link #find}, but first catches up with the cluster once if the vhost is unknown locally. */

@@ -78,14 +78,14 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     public record GetResult(long tag, boolean isRedelivered, Message message, int ready) {}
 
     /** Sets the prefetch shared by all consumers of the channel. */
-    public void setChannelPrefetch(int deliveries, boolean keepConsumerPrefetch) {
-        channelPrefetch.setLimit(deliveries);
+    public void setChannelPrefetch(int limit, boolean keepConsumerPrefetch) {
+        channelPrefetch.setLimit(limit);
         prefetch = keepConsumerPrefetch ? prefetch : 0;
     }
 
     /** Sets the per-consumer prefetch for consumers created from now on. */
-    public void setConsumerPrefetch(int deliveries) {
-        prefetch = deliveries;
+    public void setConsumerPrefetch(int limit) {
+        prefetch = limit;
         channelPrefetch.setLimit(0); // as in RabbitMQ, the last call wins
     }
 
@@ -94,7 +94,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         String name = request.queue();
         boolean isDirectReplyTo = name.equals(ReplyAddress.PSEUDO_QUEUE);
         if (!isDirectReplyTo) {
-            context.permissionChecker().checkReadQueue(context.queueName(name));
+            context.permissions().checkReadQueue(context.queueName(name));
         }
         String tag = request.tag().isEmpty() ? context.vhost().generateName("amq.ctag") : request.tag();
         if (consumers.get(tag) != null || replies.isConsumer(tag)) {
@@ -190,7 +190,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
 
     /** @param callback receives the message, or null if none is ready */
     public void get(String name, boolean isNoAck, Consumer<@Nullable GetResult> callback) {
-        context.permissionChecker().checkReadQueue(context.queueName(name));
+        context.permissions().checkReadQueue(context.queueName(name));
         QueueHandle cached = context.vhost().findQueue(name, context.owner());
         if (cached != null) {
             get(cached, isNoAck, callback);
@@ -228,9 +228,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
 
     private void get(QueueHandle queue, GetSession session, Consumer<@Nullable GetResult> callback) {
         Subscription subscription = session.subscription();
-        CompletionStage<Long> remaining =
+        CompletionStage<Long> result =
                 subscription == null ? CompletableFuture.completedStage(-1L) : queue.get(subscription);
-        channel.await(remaining, ready -> {
+        channel.await(result, ready -> {
             GetSession.GetDelivery delivery = session.take();
             if (delivery == null) {
                 completeEmptyGet(queue, callback);
@@ -316,7 +316,9 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         SettlementBuffer buffer = transaction;
         int count = buffer != null
                 ? unacked.take(
-                        tag, isMultiple, (each, session, number) -> buffer.settle(each, session, number, settlement))
+                        tag,
+                        isMultiple,
+                        (settledTag, session, number) -> buffer.settle(settledTag, session, number, settlement))
                 : unacked.settle(tag, isMultiple, (session, from, to) -> settleRange(session, from, to, settlement));
         if (count < 0) {
             throw new BrokerException(

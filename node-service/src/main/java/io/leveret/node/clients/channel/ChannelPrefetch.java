@@ -27,7 +27,7 @@ final class ChannelPrefetch {
     private final SerialExecutor executor;
     private final Collection<ConsumerSession> consumers;
     /** Consumers that reached the limit or were blocked by it. The least served one has the next turn. */
-    private final LinkedHashSet<ConsumerSession> waitingConsumers = new LinkedHashSet<>();
+    private final LinkedHashSet<ConsumerSession> waiting = new LinkedHashSet<>();
 
     private int limit;
     private int unackedCount;
@@ -81,7 +81,7 @@ final class ChannelPrefetch {
 
     /** Pauses all consumers because the limit is reached, and queues the given one for a turn. */
     void pause(ConsumerSession consumer) {
-        waitingConsumers.add(consumer);
+        waiting.add(consumer);
         if (!isPaused) {
             isPaused = true;
             turnHolder = null;
@@ -99,14 +99,13 @@ final class ChannelPrefetch {
 
     private void resume() {
         for (ConsumerSession session : List.copyOf(consumers)) {
-            if (!waitingConsumers.contains(session)) {
+            if (!waiting.contains(session)) {
                 session.resume();
             }
         }
-        if (!isPaused && !waitingConsumers.isEmpty()) {
-            ConsumerSession next =
-                    Collections.min(waitingConsumers, Comparator.comparingLong(session -> session.servedCount));
-            if (waitingConsumers.size() > 1) {
+        if (!isPaused && !waiting.isEmpty()) {
+            ConsumerSession next = Collections.min(waiting, Comparator.comparingLong(session -> session.servedCount));
+            if (waiting.size() > 1) {
                 turnHolder = next;
                 turnTimer = executor.schedule(() -> endTurn(next), TURN_TIMEOUT_NANOS);
             }
@@ -117,14 +116,14 @@ final class ChannelPrefetch {
     private void endTurn(ConsumerSession consumer) {
         if (!isPaused) {
             turnHolder = null;
-            waitingConsumers.remove(consumer);
+            waiting.remove(consumer);
             resume();
         }
     }
 
     void close() {
         turnTimer.cancel();
-        waitingConsumers.clear();
+        waiting.clear();
         unackedCount = 0;
     }
 }

@@ -56,10 +56,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private QueueHandle lastQueue;
 
     /** Placeholder counts shared by the queues that exceed the listing limit. */
-    private final QueuePublishCounts unlistedCounts = new QueuePublishCounts("");
+    private final QueuePublishCounts unlisted = new QueuePublishCounts("");
 
     /** The counts of the last queue, cached to avoid a lookup per publish. */
-    private QueuePublishCounts lastQueueCounts = unlistedCounts;
+    private QueuePublishCounts lastCounts = unlisted;
 
     /** The sequence number of the publish currently being sent to its queues. */
     private long currentNumber;
@@ -86,7 +86,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
     interface PublishBuffer {
         /** Buffers an authorised and routed publish. */
-        void publish(IncomingPublish incomingPublish, RoutedMessage routed);
+        void publish(IncomingPublish publish, RoutedMessage routed);
 
         /** Called with a queue's result for a publish or settlement of this channel. */
         void onPublishResult(long number, boolean isConfirmed);
@@ -105,7 +105,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         this.publishPath = context.vhost()
                 .publishPath(
                         PublishSource.CLIENT,
-                        context.permissionChecker(),
+                        context.permissions(),
                         () -> context.traceContext(channel.number()),
                         counters);
         this.confirms = new PublisherConfirms(context.window());
@@ -149,36 +149,36 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return confirms.isSelected();
     }
 
-    public void publish(IncomingPublish incomingPublish) {
-        admit(incomingPublish, dispatchCallback, false);
+    public void publish(IncomingPublish publish) {
+        admit(publish, dispatchCallback, false);
     }
 
     /**
      * Validates and routes a message. This is the first half of {@link #publish}, and {@link #dispatch} is the second.
      */
-    public void admit(IncomingPublish incomingPublish, Consumer<RoutedMessage> onRouted) {
-        admitAuthorized(incomingPublish, (ignored, routed) -> onRouted.accept(routed), false);
+    public void admit(IncomingPublish publish, Consumer<RoutedMessage> onRouted) {
+        admitAuthorized(publish, (ignored, routed) -> onRouted.accept(routed), false);
     }
 
     private void admitAuthorized(
-            IncomingPublish incomingPublish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
+            IncomingPublish publish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
         channel.runAuthorized(() -> {
             scheduleBatchEnd();
-            admit(incomingPublish, onRouted, isUpToDate);
+            admit(publish, onRouted, isUpToDate);
         });
     }
 
     /** Suspends the channel if this node must catch up before it can route the message. */
     private void admit(
-            IncomingPublish incomingPublish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
+            IncomingPublish publish, BiConsumer<IncomingPublish, RoutedMessage> onRouted, boolean isUpToDate) {
         RoutedMessage routed;
         try {
-            routed = admit(incomingPublish);
+            routed = admit(publish);
         } catch (StaleDefinitionsException e) {
             isAwaitingLease = true;
             channel.await(publishPath.whenCurrent(), ignored -> {
                 isAwaitingLease = false;
-                admitAuthorized(incomingPublish, onRouted, isUpToDate);
+                admitAuthorized(publish, onRouted, isUpToDate);
             });
             return;
         } catch (BrokerException e) {
@@ -186,17 +186,17 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
                 throw e;
             }
             // Another node may have declared the exchange just now.
-            channel.await(context.vhost().catchUp(), ignored -> admitAuthorized(incomingPublish, onRouted, true));
+            channel.await(context.vhost().catchUp(), ignored -> admitAuthorized(publish, onRouted, true));
             return;
         }
-        onRouted.accept(incomingPublish, routed);
+        onRouted.accept(publish, routed);
     }
 
-    private RoutedMessage admit(IncomingPublish incomingPublish) {
+    private RoutedMessage admit(IncomingPublish publish) {
         if (transaction != null) {
             scheduleBatchEnd(); // ending the batch makes the next publish recheck the permission
         }
-        return publishPath.admitInBatch(incomingPublish.message(), incomingPublish.isPlain());
+        return publishPath.admitInBatch(publish.message(), publish.isPlain());
     }
 
     /**
@@ -220,17 +220,17 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      * Sends or buffers a routed message, as the second half of {@link #publish}. Suspends the channel while there is no
      * capacity.
      */
-    public void dispatch(IncomingPublish incomingPublish, RoutedMessage routed) {
-        RoutedMessage withReplyAddress =
-                incomingPublish.isPlain() ? routed : routed.withMessage(replies.withAddress(routed.message()));
+    public void dispatch(IncomingPublish publish, RoutedMessage routed) {
+        RoutedMessage addressed =
+                publish.isPlain() ? routed : routed.withMessage(replies.withAddress(routed.message()));
         if (transaction != null) {
-            transaction.publish(incomingPublish, withReplyAddress);
+            transaction.publish(publish, addressed);
         } else if (mustWaitForWindow()) {
             context.readingGate().addWindowListener(windowListener);
             windowOpened = new CompletableFuture<>();
-            channel.await(windowOpened, ignored -> enqueueOrSuspend(incomingPublish, withReplyAddress));
+            channel.await(windowOpened, ignored -> enqueueOrSuspend(publish, addressed));
         } else {
-            enqueueOrSuspend(incomingPublish, withReplyAddress);
+            enqueueOrSuspend(publish, addressed);
         }
     }
 
@@ -242,8 +242,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return context.readingGate().isWindowClosed() && confirms.pendingCount() > 0;
     }
 
-    private void enqueueOrSuspend(IncomingPublish incomingPublish, RoutedMessage routed) {
-        CompletionStage<Void> enqueued = enqueue(incomingPublish, routed);
+    private void enqueueOrSuspend(IncomingPublish publish, RoutedMessage routed) {
+        CompletionStage<Void> enqueued = enqueue(publish, routed);
         if (enqueued != null) {
             channel.await(enqueued, ignored -> {});
         }
@@ -256,13 +256,13 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
      *     event loop
      */
     @Nullable
-    CompletionStage<Void> enqueue(IncomingPublish incomingPublish, RoutedMessage routed) {
+    CompletionStage<Void> enqueue(IncomingPublish publish, RoutedMessage routed) {
         long copyCost = PublishMemory.copyCost(routed);
         boolean needsReservation = copyCost > MAX_UNRESERVED_COPY_BYTES;
         CompletableFuture<Void> reserved =
                 needsReservation ? context.window().memory().reserveCopies(copyCost) : null;
         if (reserved == null) {
-            send(incomingPublish, routed, needsReservation);
+            send(publish, routed, needsReservation);
             return null;
         }
         copiesReserved = reserved;
@@ -272,18 +272,17 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
                     copiesReserved = null;
                     context.readingGate().onCopyWaitEnded();
                     if (cancellation == null) {
-                        send(incomingPublish, routed, true);
+                        send(publish, routed, true);
                     }
                 }));
     }
 
     /** Assigns a sequence number to a publish, and sends it to its queues. */
-    private void send(IncomingPublish incomingPublish, RoutedMessage routed, boolean isReserved) {
+    private void send(IncomingPublish publish, RoutedMessage routed, boolean isReserved) {
         Message message = routed.message();
         long number = confirms.open(context.window().add(routed, isReserved));
         if (routed.queues().isEmpty()) {
-            returnOrDrop(
-                    incomingPublish.isMandatory(), message, routed.replies().isEmpty());
+            returnOrDrop(publish.isMandatory(), message, routed.replies().isEmpty());
         }
         currentNumber = number;
         publishPath.send(this, this, routed, false);
@@ -298,7 +297,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
             if (queue != lastQueue) {
                 trackQueue(queue, message.exchange());
             }
-            lastQueueCounts.recordPublish(message.exchange());
+            lastCounts.recordPublish(message.exchange());
         }
         return currentNumber;
     }
@@ -388,7 +387,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     List<ChannelStatistics.QueuePublishes> queuePublishCounts() {
         List<ChannelStatistics.QueuePublishes> list = new ArrayList<>();
         queues.entrySet().stream()
-                .filter(entry -> entry.getValue() != unlistedCounts)
+                .filter(entry -> entry.getValue() != unlisted)
                 .limit(ChannelCounters.MAX_QUEUES)
                 .forEach(entry ->
                         entry.getValue().addTo(list, entry.getKey().name().value()));
@@ -399,12 +398,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         lastQueue = queue;
         QueuePublishCounts existing = queues.get(queue);
         if (existing != null) {
-            lastQueueCounts = existing;
+            lastCounts = existing;
             return;
         }
-        lastQueueCounts =
-                queues.size() < 2 * ChannelCounters.MAX_QUEUES ? new QueuePublishCounts(exchange) : unlistedCounts;
-        queues.put(queue, lastQueueCounts);
+        lastCounts = queues.size() < 2 * ChannelCounters.MAX_QUEUES ? new QueuePublishCounts(exchange) : unlisted;
+        queues.put(queue, lastCounts);
         if (queues.size() >= pruneThreshold) {
             queues.keySet().removeIf(handle -> handle != queue && handle.isDeleted());
             pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, queues.size() * 2);

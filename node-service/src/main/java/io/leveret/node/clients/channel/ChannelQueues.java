@@ -17,32 +17,29 @@ public final class ChannelQueues {
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelPublisher publisher;
-    private final BooleanSupplier isConnectionClosed;
+    private final BooleanSupplier isClosed;
 
     /**
-     * @param isConnectionClosed whether the connection has closed, in which case its exclusive queues are being deleted
+     * @param isClosed whether the connection has closed, in which case its exclusive queues are being deleted
      */
     ChannelQueues(
-            ChannelContext channel,
-            ConnectionContext context,
-            ChannelPublisher publisher,
-            BooleanSupplier isConnectionClosed) {
+            ChannelContext channel, ConnectionContext context, ChannelPublisher publisher, BooleanSupplier isClosed) {
         this.channel = channel;
         this.context = context;
         this.publisher = publisher;
-        this.isConnectionClosed = isConnectionClosed;
+        this.isClosed = isClosed;
     }
 
-    public void declare(QueueDeclaration declaration, Consumer<DeclaredQueue> onSuccess) {
+    public void declare(QueueDeclaration declaration, Consumer<DeclaredQueue> onDone) {
         channel.runAuthorized(() -> {
-            AccessRefusedException errorIfAbsent = context.permissionChecker()
+            AccessRefusedException absentError = context.permissions()
                     .checkDeclareQueue(context.queueName(declaration.name()), declaration.arguments());
             CompletionStage<DeclaredQueue> declared = publisher.afterPublishes(
-                    () -> context.vhost().declareQueue(declaration, context.owner(), errorIfAbsent));
+                    () -> context.vhost().declareQueue(declaration, context.owner(), absentError));
             if (declaration.isExclusive()) {
                 declared.whenComplete((queue, error) -> context.executor().run(this::deleteQueuesIfClosed));
             }
-            channel.await(declared, onSuccess);
+            channel.await(declared, onDone);
         });
     }
 
@@ -51,28 +48,27 @@ public final class ChannelQueues {
      * have missed the new queue.
      */
     private void deleteQueuesIfClosed() {
-        if (isConnectionClosed.getAsBoolean()) {
+        if (isClosed.getAsBoolean()) {
             context.vhost().deleteExclusiveQueues(context.owner());
         }
     }
 
-    public void bind(String queue, String exchange, String key, Map<String, Object> arguments, Runnable onSuccess) {
+    public void bind(String queue, String exchange, String key, Map<String, Object> args, Runnable onDone) {
         channel.runAuthorized(() -> {
-            context.permissionChecker().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
+            context.permissions().checkBind(context.queueName(queue), context.exchangeName(exchange), key);
             channel.await(
-                    context.vhost().bindQueue(queue, exchange, key, arguments, context.owner()),
-                    ignored -> onSuccess.run());
+                    context.vhost().bindQueue(queue, exchange, key, args, context.owner()), ignored -> onDone.run());
         });
     }
 
-    /** @param onSuccess receives the number of messages that were in the queue */
-    public void delete(String queue, boolean isIfUnused, boolean isIfEmpty, Consumer<Long> onSuccess) {
+    /** @param onDone receives the number of messages that were in the queue */
+    public void delete(String queue, boolean ifUnused, boolean ifEmpty, Consumer<Long> onDone) {
         channel.runAuthorized(() -> {
-            context.permissionChecker().checkDeleteQueue(context.queueName(queue));
+            context.permissions().checkDeleteQueue(context.queueName(queue));
             channel.await(
                     publisher.afterPublishes(
-                            () -> context.vhost().deleteQueue(queue, isIfUnused, isIfEmpty, context.owner())),
-                    onSuccess);
+                            () -> context.vhost().deleteQueue(queue, ifUnused, ifEmpty, context.owner())),
+                    onDone);
         });
     }
 }

@@ -44,8 +44,7 @@ public final class ChannelTimeouts {
         for (Map.Entry<DeliverySession, Long> entry : oldest.entrySet()) {
             QueueName queue = entry.getKey().queue().name();
             long millis = context.vhost().consumerTimeoutMillis(queue).orElse(defaultTimeoutMillis);
-            if (millis > 0
-                    && trackerFor(entry.getKey(), millis).checkOverdue(now, entry.getValue(), unacked.nextTag())) {
+            if (millis > 0 && tracker(entry.getKey(), millis).checkOverdue(now, entry.getValue(), unacked.nextTag())) {
                 return new BrokerException(
                         BrokerException.Kind.PRECONDITION_FAILED,
                         "delivery acknowledgement on channel " + channel + " timed out. Timeout value used: " + millis
@@ -55,7 +54,7 @@ public final class ChannelTimeouts {
         return null;
     }
 
-    private AckTimeoutTracker trackerFor(DeliverySession session, long millis) {
+    private AckTimeoutTracker tracker(DeliverySession session, long millis) {
         AckTimeoutTracker tracker = trackers.get(session);
         if (tracker == null || tracker.timeoutMillis() != millis) {
             tracker = new AckTimeoutTracker(millis);

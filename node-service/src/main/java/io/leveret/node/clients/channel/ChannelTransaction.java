@@ -93,8 +93,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     @Override
-    public void publish(IncomingPublish incomingPublish, RoutedMessage routed) {
-        int bytes = incomingPublish.message().memoryBytes();
+    public void publish(IncomingPublish publish, RoutedMessage routed) {
+        int bytes = publish.message().memoryBytes();
         if (!routed.queues().equals(lastQueues)) {
             lastQueues = routed.queues();
             bytes += Integer.BYTES * Math.max(0, lastQueues.size() - 1);
@@ -105,7 +105,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
         }
         bufferedBytes += bytes;
         if (!buffered.publish(new BufferedPublish(
-                incomingPublish, new RoutedMessage(routed.message(), lastQueues, routed.replies()), bytes))) {
+                publish, new RoutedMessage(routed.message(), lastQueues, routed.replies()), bytes))) {
             throw tooLarge();
         }
         context.readingGate().onPublished();
@@ -129,13 +129,13 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
 
     public void commit(Runnable onCommitted) {
         checkSelected();
-        CompletableFuture<Void> commitFuture = new CompletableFuture<>();
-        pendingCommit = commitFuture;
+        CompletableFuture<Void> commit = new CompletableFuture<>();
+        pendingCommit = commit;
         isRefused = false;
         firstNumber = publisher.nextNumber();
         phase = Phase.PUBLISHING;
         advance();
-        channel.await(commitFuture, ignored -> onCommitted.run());
+        channel.await(commit, ignored -> onCommitted.run());
     }
 
     public void rollback() {
@@ -166,8 +166,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     /** Advances a commit as far as possible. Called when it starts, and whenever queues have responded. */
     @Override
     public void advance() {
-        CompletableFuture<Void> commitFuture = pendingCommit;
-        if (commitFuture == null || isWaitingForCopies) {
+        CompletableFuture<Void> commit = pendingCommit;
+        if (commit == null || isWaitingForCopies) {
             return;
         }
         if (phase == Phase.PUBLISHING) {
@@ -181,10 +181,10 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
             phase = Phase.HOLDING;
             pendingCommit = null;
             if (isRefused) {
-                commitFuture.completeExceptionally(
+                commit.completeExceptionally(
                         new BrokerException(BrokerException.Kind.PRECONDITION_FAILED, "partial tx completion"));
             } else {
-                commitFuture.complete(null);
+                commit.complete(null);
             }
         }
     }
@@ -199,12 +199,12 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
             if (next == null) {
                 return;
             }
-            CompletionStage<Void> enqueued =
+            CompletionStage<Void> sent =
                     publisher.enqueue(next.content, context.vhost().refreshHandles(next.routed));
-            if (enqueued != null) {
+            if (sent != null) {
                 isWaitingForCopies = true;
                 // The publisher calls advance() at the end of that batch.
-                enqueued.thenRun(() -> {
+                sent.thenRun(() -> {
                     isWaitingForCopies = false;
                     if (pendingCommit != null) {
                         release(next);
@@ -228,10 +228,10 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
      * @return false if the ids of acked messages are unknown, because the queue's leader failed before sending them
      */
     private boolean settleBuffered() {
-        Map<QueueHandle, IdRangeSetBuilder> ackedIdsByQueue = new IdentityHashMap<>();
+        Map<QueueHandle, IdRangeSetBuilder> ackedIds = new IdentityHashMap<>();
         boolean[] hasUnknownIds = new boolean[1];
         buffered.forEachRange((session, from, to, settlement) -> {
-            IdRangeSetBuilder ids = ackedIdsByQueue.computeIfAbsent(session.queue(), queue -> new IdRangeSetBuilder());
+            IdRangeSetBuilder ids = ackedIds.computeIfAbsent(session.queue(), queue -> new IdRangeSetBuilder());
             Subscription subscription = session.subscription();
             if (settlement == Settlement.ACK) {
                 hasUnknownIds[0] |= subscription == null || subscription.collectMessageIds(from, to, ids) <= to - from;
@@ -241,7 +241,7 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
             return false;
         }
         applySettlements(false);
-        ackedIdsByQueue.forEach((queue, ids) -> publisher.settle(queue, ids.build()));
+        ackedIds.forEach((queue, ids) -> publisher.settle(queue, ids.build()));
         applySettlements(true);
         consumers.onSettlementsApplied();
         buffered.clear();

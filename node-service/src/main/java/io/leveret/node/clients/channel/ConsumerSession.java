@@ -29,7 +29,7 @@ final class ConsumerSession extends DeliverySession {
     private final SubscriptionOptions options;
     private final boolean isNoAck;
     private final ChannelContext.DeliveryWriter writer;
-    private final ArrayDeque<BufferedDelivery> bufferedDeliveries = new ArrayDeque<>();
+    private final ArrayDeque<BufferedDelivery> buffered = new ArrayDeque<>();
     /** The delivery count that {@link ChannelPrefetch} uses to serve consumers fairly. */
     long servedCount;
 
@@ -71,19 +71,19 @@ final class ConsumerSession extends DeliverySession {
     ConsumerSession(
             Host host,
             ConnectionContext context,
-            ChannelContext channelContext,
+            ChannelContext channel,
             QueueHandle queue,
             SubscriptionOptions options,
             boolean isNoAck) {
         super(context.executor(), host::isTransactional, host.countsOf(queue));
         this.host = host;
         this.context = context;
-        this.channelNumber = channelContext.number();
+        this.channelNumber = channel.number();
         this.sendBuffer = context.sendBuffer();
         this.queue = queue;
         this.options = options;
         this.isNoAck = isNoAck;
-        this.writer = channelContext.writerFor(options.consumerTag());
+        this.writer = channel.writerFor(options.consumerTag());
     }
 
     @Override
@@ -119,7 +119,7 @@ final class ConsumerSession extends DeliverySession {
         if (isClosed()) {
             return;
         } else if (!isActive || subscription == null) {
-            bufferedDeliveries.add(new BufferedDelivery(number, message, isRedelivered));
+            buffered.add(new BufferedDelivery(number, message, isRedelivered));
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
         } else if (!options.isNoAck() && host.isPrefetchReached()) {
@@ -150,9 +150,7 @@ final class ConsumerSession extends DeliverySession {
         if (isCancelled || isClosed()) {
             publishDeletedEvent();
         }
-        for (BufferedDelivery delivery = bufferedDeliveries.poll();
-                delivery != null;
-                delivery = bufferedDeliveries.poll()) {
+        for (BufferedDelivery delivery = buffered.poll(); delivery != null; delivery = buffered.poll()) {
             deliver(delivery.number, delivery.message, delivery.isRedelivered);
         }
         onWritable();

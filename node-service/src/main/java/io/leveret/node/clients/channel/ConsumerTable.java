@@ -24,11 +24,10 @@ final class ConsumerTable {
 
     /** @throws BrokerException if the channel or the node has reached its limit for consumers */
     void add(ConsumerSession session) {
-        long maxConsumers = context.limits().consumers().maxConsumers();
-        if (maxConsumers >= 0 && sessions.size() >= maxConsumers) {
+        long max = context.limits().consumers().maxConsumers();
+        if (max >= 0 && sessions.size() >= max) {
             throw new BrokerException(
-                    BrokerException.Kind.NOT_ALLOWED,
-                    "reached maximum (" + maxConsumers + ") of consumers per channel");
+                    BrokerException.Kind.NOT_ALLOWED, "reached maximum (" + max + ") of consumers per channel");
         }
         AdmissionController.Permit permit = context.admission()
                 .requestConsumer(

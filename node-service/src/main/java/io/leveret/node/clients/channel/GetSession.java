@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class GetSession extends DeliverySession {
     private final QueueHandle queue;
     private final boolean isNoAck;
-    private final Runnable cancelCallback;
+    private final Runnable onCancel;
 
     @Nullable
     private GetDelivery fetched;
@@ -22,11 +22,11 @@ final class GetSession extends DeliverySession {
             QueueHandle queue,
             DeliveryCounts counts,
             boolean isNoAck,
-            Runnable cancelCallback) {
+            Runnable onCancel) {
         super(executor, isTransactional, counts);
         this.queue = queue;
         this.isNoAck = isNoAck;
-        this.cancelCallback = cancelCallback;
+        this.onCancel = onCancel;
     }
 
     @Override
@@ -51,7 +51,7 @@ final class GetSession extends DeliverySession {
 
     @Override
     public void onCancelled(CancelReason reason) {
-        cancelCallback.run();
+        onCancel.run();
     }
 
     /** Removes and returns the message of the last request, or null if the queue was empty. */

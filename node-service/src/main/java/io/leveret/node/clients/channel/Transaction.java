@@ -58,7 +58,7 @@ final class Transaction<P, S> {
     }
 
     /** Visits all settlements, merged into ranges. They stay buffered until {@link #clear} or {@link #rollback}. */
-    void forEachRange(SettlementRangeVisitor<S> visitor) {
+    void forEachRange(RangeVisitor<S> visitor) {
         int from = 0;
         for (int i = 1; i <= settlements.size(); i++) {
             if (i == settlements.size() || !isContiguous(settlements.get(i - 1), settlements.get(i))) {
@@ -69,10 +69,8 @@ final class Transaction<P, S> {
         }
     }
 
-    private static <S> boolean isContiguous(PendingSettlement<S> previous, PendingSettlement<S> next) {
-        return previous.source == next.source
-                && previous.number + 1 == next.number
-                && previous.settlement == next.settlement;
+    private static <S> boolean isContiguous(PendingSettlement<S> prev, PendingSettlement<S> next) {
+        return prev.source == next.source && prev.number + 1 == next.number && prev.settlement == next.settlement;
     }
 
     /** Empties the buffers for the next transaction. Called when a commit completes. */
@@ -91,7 +89,7 @@ final class Transaction<P, S> {
 
     /** Visits ranges of settlements in arrival order. */
     @FunctionalInterface
-    interface SettlementRangeVisitor<S> {
+    interface RangeVisitor<S> {
         /** Called for an inclusive range of one source's deliveries that the client settled in the same way. */
         void visit(S source, long from, long to, Settlement settlement);
     }

@@ -30,7 +30,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     private @Nullable Object[] sources = new Object[MIN_CAPACITY];
     private long[] numbers = new long[MIN_CAPACITY];
     private final TreeMap<Long, Straggler<S>> stragglers = new TreeMap<>();
-    private final List<S> sourcesWithOpenRange = new ArrayList<>();
+    private final List<S> openSources = new ArrayList<>();
     /** The lowest tag that may be in the ring. */
     private long firstTag = 1;
 
@@ -166,17 +166,17 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
                 extendRange(take(firstTag), number, sink);
             }
         }
-        for (S source : sourcesWithOpenRange) {
+        for (S source : openSources) {
             flushRange(source, sink);
         }
-        sourcesWithOpenRange.clear();
+        openSources.clear();
         return sizeBefore - size();
     }
 
     private void extendRange(S source, long number, RangeSink<S> sink) {
         Source range = source;
         if (range.rangeTo == 0) {
-            sourcesWithOpenRange.add(source);
+            openSources.add(source);
         } else if (range.rangeTo + 1 == number) {
             range.rangeTo = number;
             return;

@@ -37,17 +37,16 @@ public final class ClusterSearch {
     private String waitReason = "";
 
     /**
-     * @param configuredNodes the configured nodes, including this one
+     * @param configured the configured nodes, including this one
      * @param minFounders the minimum number of nodes for a new cluster
      * @param newClusterId the cluster id to use if this node becomes the founder
      */
-    public ClusterSearch(NodeName self, List<MemberAddress> configuredNodes, int minFounders, String newClusterId) {
+    public ClusterSearch(NodeName self, List<MemberAddress> configured, int minFounders, String newClusterId) {
         this.self = self;
         this.minFounders = minFounders;
         this.newClusterId = newClusterId;
-        boolean isMajorityEnough =
-                minFounders < configuredNodes.size() && isMinFoundersMajorityOf(configuredNodes.size());
-        configuredNodes.stream()
+        boolean isMajorityEnough = minFounders < configured.size() && isQuorumOf(configured.size());
+        configured.stream()
                 .filter(address -> !isMajorityEnough || address.name().equals(self))
                 .forEach(address -> candidates.put(address.name(), address));
         localResponse = new DiscoveryResponse(self, null, List.copyOf(candidates.values()));
@@ -67,10 +66,10 @@ public final class ClusterSearch {
     public boolean canFormWithout(int unresponsiveCount, List<DiscoveryResponse> responses) {
         Set<NodeName> responders = new TreeSet<>(Set.of(self));
         responses.forEach(response -> responders.add(response.node()));
-        return responders.size() >= minFounders && isMinFoundersMajorityOf(responders.size() + unresponsiveCount);
+        return responders.size() >= minFounders && isQuorumOf(responders.size() + unresponsiveCount);
     }
 
-    private boolean isMinFoundersMajorityOf(int nodeCount) {
+    private boolean isQuorumOf(int nodeCount) {
         return minFounders >= Majority.of(nodeCount);
     }
 

@@ -16,12 +16,12 @@ import java.util.TreeSet;
  * line, and never changes.
  */
 public final class FeatureFile {
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final AtomicFile file;
 
-    public FeatureFile(Path dataDirectory) {
-        this.dataDirectory = dataDirectory;
-        this.file = new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("features"));
+    public FeatureFile(Path dataDir) {
+        this.dataDir = dataDir;
+        this.file = new AtomicFile(MetadataDirectory.resolve(dataDir).resolve("features"));
     }
 
     /** Returns the stored flags, or an empty list for a new directory. */
@@ -35,7 +35,7 @@ public final class FeatureFile {
     public void checkSupported() throws IOException {
         List<String> unknown = Feature.unknownFlags(read());
         if (!unknown.isEmpty()) {
-            throw new IOException(Feature.unsupportedMessage("the data in " + dataDirectory, unknown));
+            throw new IOException(Feature.unsupportedMessage("the data in " + dataDir, unknown));
         }
     }
 

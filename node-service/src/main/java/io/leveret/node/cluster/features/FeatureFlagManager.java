@@ -71,15 +71,15 @@ public final class FeatureFlagManager implements AutoCloseable {
         if (localNode != null && localNode.boot() == store.boot() && flags.isAnnounced(localNode.name(), zone)) {
             announced.complete(true);
         }
-        List<DefinitionChange> pendingChanges = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
-        if (!pendingChanges.isEmpty() && pendingProposals.isDone()) {
-            pendingProposals = CompletableFuture.allOf(pendingChanges.stream()
+        List<DefinitionChange> changes = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
+        if (!changes.isEmpty() && pendingProposals.isDone()) {
+            pendingProposals = CompletableFuture.allOf(changes.stream()
                     .map(change ->
                             store.propose(new ClusterCommand.Define(change)).toCompletableFuture())
                     .toArray(CompletableFuture[]::new));
             pendingProposals.thenRun(() -> worker.wakeUp());
         }
-        return persist(flags.enabledFlags()) && pendingChanges.isEmpty() ? Worker.UNTIL_WOKEN : RETRY_NANOS;
+        return persist(flags.enabledFlags()) && changes.isEmpty() ? Worker.UNTIL_WOKEN : RETRY_NANOS;
     }
 
     private boolean persist(List<String> enabled) {

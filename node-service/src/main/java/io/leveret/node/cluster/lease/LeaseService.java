@@ -60,30 +60,26 @@ public final class LeaseService implements MetadataPropagation {
      * @param tickTime how long an unresponsive node stays recorded as live. A barrier must wait that long for a node
      *     without leases.
      */
-    public LeaseService(Dependencies dependencies, Duration maxWait, Duration tickTime) {
-        store = dependencies.store();
-        liveness = dependencies.liveness();
-        restorer = dependencies.restorer();
-        durability = dependencies.durability();
-        SerialExecutor executor = dependencies.executor();
+    public LeaseService(Dependencies deps, Duration maxWait, Duration tickTime) {
+        store = deps.store();
+        liveness = deps.liveness();
+        restorer = deps.restorer();
+        durability = deps.durability();
+        SerialExecutor executor = deps.executor();
         LeaseContext context = new StoreContext();
-        LeaseGrantor grantor = new LeaseGrantor(context, dependencies.clock());
-        lease = new RoutingLease(context, executor, dependencies.clock(), maxWait.toNanos());
+        LeaseGrantor grantor = new LeaseGrantor(context, deps.clock());
+        lease = new RoutingLease(context, executor, deps.clock(), maxWait.toNanos());
         barrier = new MetadataBarrier(
                 context,
                 grantor,
                 executor,
-                dependencies.clock(),
+                deps.clock(),
                 tickTime.plus(BARRIER_MARGIN).toNanos());
         // A backlog of client traffic must not make the lease expire.
         leaseRequests = PeerRequests.register(
-                dependencies.transport(),
-                PeerServiceId.ROUTING_LEASE,
-                TrafficClass.LIVE,
-                executor,
-                grantor::onLeaseRequest);
+                deps.transport(), PeerServiceId.ROUTING_LEASE, TrafficClass.LIVE, executor, grantor::onLeaseRequest);
         barrierRequests = PeerRequests.register(
-                dependencies.transport(),
+                deps.transport(),
                 PeerServiceId.METADATA_APPLIED,
                 executor,
                 (peer, request) -> grantor.onBarrierRequest(request));

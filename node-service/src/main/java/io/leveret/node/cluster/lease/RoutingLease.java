@@ -142,8 +142,8 @@ final class RoutingLease {
 
     private void onRenewalFinished(long requestedAt) {
         notifyWaiters();
-        boolean isHoldingPublishes = !waiters.isEmpty();
-        if (isHoldingPublishes && !isLapseLogged && !isReleased) {
+        boolean hasWaiters = !waiters.isEmpty();
+        if (hasWaiters && !isLapseLogged && !isReleased) {
             isLapseLogged = true;
             LOG.warn("holding publishes: this node cannot verify with a majority that its definitions are current."
                     + " Check its links with cluster_status");

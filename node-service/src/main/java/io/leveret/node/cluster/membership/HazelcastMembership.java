@@ -64,9 +64,9 @@ public final class HazelcastMembership implements Membership, Closeable {
     }
 
     private void runUntilClosed() {
-        Semaphore addressLock =
+        Semaphore lock =
                 ADDRESS_LOCKS.computeIfAbsent(settings.self().node() + " " + settings.port(), key -> new Semaphore(1));
-        addressLock.acquireUninterruptibly();
+        lock.acquireUninterruptibly();
         try {
             while (!isClosed) {
                 String reason = runHazelcast();
@@ -81,7 +81,7 @@ public final class HazelcastMembership implements Membership, Closeable {
                         .join();
             }
         } finally {
-            addressLock.release();
+            lock.release();
             stopped.complete(true);
         }
     }
@@ -128,9 +128,9 @@ public final class HazelcastMembership implements Membership, Closeable {
                 shutdown.complete(true);
             }
         });
-        RefreshingListener eventListener = new RefreshingListener(hazelcast.getCluster());
-        hazelcast.getCluster().addMembershipListener(eventListener);
-        eventListener.refresh();
+        RefreshingListener listener = new RefreshingListener(hazelcast.getCluster());
+        hazelcast.getCluster().addMembershipListener(listener);
+        listener.refresh();
         shutdown.join();
     }
 
@@ -158,8 +158,8 @@ public final class HazelcastMembership implements Membership, Closeable {
 
         private SortedMap<NodeName, Member> currentMembers() {
             TreeMap<NodeName, Member> byNode = new TreeMap<>();
-            for (com.hazelcast.cluster.Member each : cluster.getMembers()) {
-                Member member = MemberAttributes.read(each.getAttributes());
+            for (com.hazelcast.cluster.Member peer : cluster.getMembers()) {
+                Member member = MemberAttributes.read(peer.getAttributes());
                 // Two processes of one node may be listed until the older one's failure is detected. The newer one
                 // wins.
                 if (member != null) {

@@ -40,8 +40,8 @@ final class MemberList {
     }
 
     /** Refreshes the list and reports the changes. Synchronised so that an older list never replaces a newer one. */
-    synchronized void refresh(Supplier<SortedMap<NodeName, Member>> memberSupplier) {
-        SortedMap<NodeName, Member> current = memberSupplier.get();
+    synchronized void refresh(Supplier<SortedMap<NodeName, Member>> supplier) {
+        SortedMap<NodeName, Member> current = supplier.get();
         SortedMap<NodeName, Member> previous = Objects.requireNonNull(members.getAndSet(current));
         List<Member> removed = new ArrayList<>(previous.values());
         removed.removeAll(current.values());

@@ -12,17 +12,17 @@ import java.util.function.BiFunction;
 /** Proposes definition changes as commands, enforcing limits and choosing the nodes for new queues. Thread-safe. */
 public final class ChangeProposer {
     private final MetadataStore store;
-    private final ReplicaSelector replicaSelector;
+    private final ReplicaSelector selector;
     private final DefinitionLimits limits;
     private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer;
 
     /** @param proposer proposes a command on behalf of an author */
     public ChangeProposer(
             MetadataStore store,
-            ReplicaSelector replicaSelector,
+            ReplicaSelector selector,
             BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer) {
         this.store = store;
-        this.replicaSelector = replicaSelector;
+        this.selector = selector;
         this.proposer = proposer;
         this.limits = new DefinitionLimits(store.localNode(), HeapBudget.heapBytes());
         store.addListener(limits);
@@ -37,13 +37,13 @@ public final class ChangeProposer {
         if (refusal != null) {
             return CompletableFuture.completedFuture(Outcome.refused(RefusalKind.PRECONDITION_FAILED, refusal));
         }
-        DefinitionChange unwrapped =
+        DefinitionChange inner =
                 change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
         // A queue declaration needs its own command, so it is unwrapped. Applying it after a promotion is harmless.
         return limits.admit(
-                unwrapped,
+                inner,
                 store.cluster(),
-                () -> propose(unwrapped instanceof DefinitionChange.DeclareQueue ? unwrapped : change, author));
+                () -> propose(inner instanceof DefinitionChange.DeclareQueue ? inner : change, author));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change, String author) {
@@ -54,13 +54,13 @@ public final class ChangeProposer {
             if (outcome.isRefused() && outcome.requireRefusal().kind() == RefusalKind.UNAVAILABLE) {
                 // All chosen nodes have gone down in the meantime. Choose again from an up-to-date image.
                 return store.clusterUpToDate()
-                        .thenCompose(latestImage -> proposer.apply(declareCommand(declare, latestImage), author));
+                        .thenCompose(image -> proposer.apply(declareCommand(declare, image), author));
             }
             return CompletableFuture.completedFuture(outcome);
         });
     }
 
-    private ClusterCommand declareCommand(DefinitionChange.DeclareQueue declare, ClusterImage latestImage) {
-        return new ClusterCommand.Declare(declare, replicaSelector.choose(latestImage, declare, store.localNode()));
+    private ClusterCommand declareCommand(DefinitionChange.DeclareQueue declare, ClusterImage image) {
+        return new ClusterCommand.Declare(declare, selector.choose(image, declare, store.localNode()));
     }
 }

@@ -142,7 +142,7 @@ public final class ClusterEdit {
         QueuePlacement before = placements.get(placement.queue());
         placements = placements.plus(placement.queue(), placement);
         queuesByIncarnation = queuesByIncarnation.plus(placement.incarnation(), placement.queue());
-        recordPlacementChange(placement.queue(), placement.incarnation(), before, placement);
+        recordChange(placement.queue(), placement.incarnation(), before, placement);
     }
 
     void addPromotion(Promotion promotion) {
@@ -200,26 +200,26 @@ public final class ClusterEdit {
         if (before != null) {
             placements = placements.minus(name);
             queuesByIncarnation = queuesByIncarnation.minus(before.incarnation());
-            recordPlacementChange(name, before.incarnation(), before, null);
+            recordChange(name, before.incarnation(), before, null);
         }
     }
 
-    private void recordPlacementChange(
+    private void recordChange(
             QueueName name, long incarnation, @Nullable QueuePlacement before, @Nullable QueuePlacement after) {
         adjustLoads(before, -1);
         adjustLoads(after, 1);
-        PlacementChange previousChange = placementChanges.get(incarnation);
-        QueuePlacement original = previousChange == null ? before : previousChange.before();
+        PlacementChange previous = placementChanges.get(incarnation);
+        QueuePlacement original = previous == null ? before : previous.before();
         placementChanges.put(incarnation, new PlacementChange(name, incarnation, original, after));
     }
 
-    private void adjustLoads(@Nullable QueuePlacement placement, int increment) {
+    private void adjustLoads(@Nullable QueuePlacement placement, int delta) {
         if (placement == null) {
             return;
         }
         for (Replica replica : placement.replicas()) {
             NodeLoad load = loads.getOrDefault(replica.node(), NodeLoad.NONE)
-                    .plus(placement.isLedBy(replica.node()) ? increment : 0, increment);
+                    .plus(placement.isLedBy(replica.node()) ? delta : 0, delta);
             loads = load.equals(NodeLoad.NONE) ? loads.minus(replica.node()) : loads.plus(replica.node(), load);
         }
     }

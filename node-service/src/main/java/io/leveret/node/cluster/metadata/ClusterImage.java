@@ -230,8 +230,7 @@ public final class ClusterImage {
      * must stop rather than diverge.
      */
     @SuppressWarnings("IllegalCatch") // the command is in the log, and would otherwise stop every node on every restart
-    private Applied applyRule(
-            long entryIndex, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> outcomeRecorder) {
+    private Applied applyRule(long entryIndex, ClusterCommand command, BiConsumer<ClusterEdit, Outcome> recorder) {
         ClusterEdit edit = new ClusterEdit(this, entryIndex);
         Outcome outcome;
         RuntimeException error = null;
@@ -242,41 +241,39 @@ public final class ClusterImage {
             outcome = INTERNAL_ERROR_OUTCOME;
             error = e;
         }
-        outcomeRecorder.accept(edit, outcome);
+        recorder.accept(edit, outcome);
         return new Applied(edit.image(), outcome, edit.delta(), error);
     }
 
     /** Applies a command unless this proposal was already applied, in which case the original outcome is returned. */
-    public Applied apply(long entryIndex, ProposalId proposalId, ClusterCommand command) {
+    public Applied apply(long entryIndex, ProposalId id, ClusterCommand command) {
         ClusterEdit edit = new ClusterEdit(this, entryIndex);
-        ClientResults client = results.get(proposalId.node());
-        boolean isSameStore = client != null && client.storeId().equals(proposalId.storeId());
-        if (client != null && isSameStore && proposalId.boot() < client.boot()) {
+        ClientResults client = results.get(id.node());
+        boolean isSameStore = client != null && client.storeId().equals(id.storeId());
+        if (client != null && isSameStore && id.boot() < client.boot()) {
             // The proposing process has exited, so nothing is waiting for the outcome, and its results have been
             // dropped.
             Outcome outcome = Outcome.refused(RefusalKind.STALE, "proposed by an earlier boot");
             return new Applied(edit.image(), outcome, ClusterDelta.NONE);
         }
-        if (client != null && isSameStore && proposalId.boot() == client.boot()) {
-            Outcome previousOutcome = client.byNumber().get(proposalId.number());
-            if (previousOutcome != null || proposalId.number() < client.floor()) {
-                return new Applied(
-                        edit.image(), previousOutcome == null ? Outcome.UNCHANGED : previousOutcome, ClusterDelta.NONE);
+        if (client != null && isSameStore && id.boot() == client.boot()) {
+            Outcome previous = client.byNumber().get(id.number());
+            if (previous != null || id.number() < client.floor()) {
+                return new Applied(edit.image(), previous == null ? Outcome.UNCHANGED : previous, ClusterDelta.NONE);
             }
         } else {
-            client = new ClientResults(proposalId.storeId(), proposalId.boot(), 0, TreePMap.empty());
+            client = new ClientResults(id.storeId(), id.boot(), 0, TreePMap.empty());
         }
         ClientResults proposer = client;
         return applyRule(
                 entryIndex,
                 command,
-                (next, outcome) -> next.results =
-                        next.results.plus(proposalId.node(), withOutcome(proposer, proposalId, outcome)));
+                (next, outcome) -> next.results = next.results.plus(id.node(), withOutcome(proposer, id, outcome)));
     }
 
-    private static ClientResults withOutcome(ClientResults client, ProposalId proposalId, Outcome outcome) {
-        TreePMap<Long, Outcome> byNumber = client.byNumber().plus(proposalId.number(), outcome);
-        long floor = Math.max(client.floor(), proposalId.floor());
+    private static ClientResults withOutcome(ClientResults client, ProposalId id, Outcome outcome) {
+        TreePMap<Long, Outcome> byNumber = client.byNumber().plus(id.number(), outcome);
+        long floor = Math.max(client.floor(), id.floor());
         while (byNumber.firstKey() < floor && byNumber.size() > 1) {
             byNumber = byNumber.minusFirstEntry();
         }

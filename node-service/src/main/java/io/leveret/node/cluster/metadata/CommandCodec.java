@@ -78,12 +78,12 @@ public final class CommandCodec {
     public static byte[] encode(Proposal proposal) {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
-        ProposalId proposalId = proposal.proposalId();
-        out.putText(proposalId.node().value());
-        SnapshotCodec.writeUuid(out, proposalId.storeId());
-        out.putVarint(proposalId.boot());
-        out.putVarint(proposalId.number());
-        out.putVarint(proposalId.floor());
+        ProposalId id = proposal.proposalId();
+        out.putText(id.node().value());
+        SnapshotCodec.writeUuid(out, id.storeId());
+        out.putVarint(id.boot());
+        out.putVarint(id.number());
+        out.putVarint(id.floor());
         write(out, proposal.command());
         return out.finishWithChecksum();
     }
@@ -101,11 +101,11 @@ public final class CommandCodec {
             decode(bytes);
             return bytes;
         } catch (RuntimeException e) {
-            Throwable rootCause = e;
-            while (rootCause.getCause() != null) {
-                rootCause = rootCause.getCause();
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
             }
-            throw new CodecException(String.valueOf(rootCause.getMessage()), e);
+            throw new CodecException(String.valueOf(cause.getMessage()), e);
         }
     }
 
@@ -148,13 +148,13 @@ public final class CommandCodec {
         });
     }
 
-    private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> commandReader) {
+    private static Proposal decode(byte[] bytes, Function<RecordReader, ClusterCommand> parser) {
         RecordReader in = RecordReader.ofChecksummed(bytes);
         in.expectVersion("a command of version", VERSION);
         try {
-            ProposalId proposalId = new ProposalId(
+            ProposalId id = new ProposalId(
                     readNode(in), SnapshotCodec.readUuid(in), in.getVarint(), in.getVarint(), in.getVarint());
-            Proposal proposal = new Proposal(proposalId, commandReader.apply(in));
+            Proposal proposal = new Proposal(id, parser.apply(in));
             in.expectEnd();
             return proposal;
         } catch (IllegalArgumentException e) {
@@ -444,8 +444,8 @@ public final class CommandCodec {
     }
 
     private static void writeNumbers(RecordWriter out, long... numbers) {
-        for (long each : numbers) {
-            out.putVarint(each);
+        for (long number : numbers) {
+            out.putVarint(number);
         }
     }
 

@@ -135,7 +135,7 @@ final class CommandRules {
             return Outcome.refused(RefusalKind.UNAVAILABLE, "no node can hold the queue now");
         }
         edit.accept(applied);
-        long initialVersion = edit.nextAbove(0);
+        long version = edit.nextAbove(0);
         List<Replica> replicas = nodes.stream()
                 .map(node -> new Replica(node, edit.nextReplicaGeneration(), 0, true, true, false))
                 .toList();
@@ -144,7 +144,7 @@ final class CommandRules {
                 edit.incarnation(),
                 EpochRanges.firstEpoch(edit, command.change().queue().name().vhost()),
                 nodes.get(0),
-                initialVersion,
+                version,
                 true,
                 0,
                 false,
@@ -356,17 +356,17 @@ final class CommandRules {
             ToLongFunction<S> incarnation,
             BiPredicate<QueuePlacement, S> precondition,
             BiConsumer<PlacementEdit, S> effect) {
-        int appliedCount = 0;
+        int applied = 0;
         for (S step : steps) {
             QueuePlacement placement = edit.placement(incarnation.applyAsLong(step));
             if (placement != null && precondition.test(placement, step)) {
                 PlacementEdit placementEdit = new PlacementEdit(edit, placement);
                 effect.accept(placementEdit, step);
                 placementEdit.finish();
-                appliedCount++;
+                applied++;
             }
         }
-        return appliedCount == 0
+        return applied == 0
                 ? stale("the queue is no longer in the state that the command was made for")
                 : Outcome.UPDATED;
     }

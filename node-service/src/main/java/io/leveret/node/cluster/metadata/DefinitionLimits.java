@@ -35,7 +35,7 @@ public final class DefinitionLimits implements MetadataListener {
     static final int MAX_SETTINGS = 10_000;
 
     /** Only settings above this size, which are rare, are checked against their vhost's total size. */
-    private static final int LARGE_SETTING_THRESHOLD_BYTES = 4 << 10;
+    private static final int LARGE_SETTING_BYTES = 4 << 10;
 
     // Rounded up from the table in BENCHMARKS.md, excluding names and arguments.
     private static final int VHOST_BYTES = 1_000;
@@ -68,14 +68,14 @@ public final class DefinitionLimits implements MetadataListener {
     @Override
     public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
         if (delta.isReload()) {
-            topologyBytes.set(sum(
-                    image.definitions().vhosts().keySet(), vhost -> estimateTopologyBytes(image.definitions(), vhost)));
+            topologyBytes.set(
+                    sum(image.definitions().vhosts().keySet(), vhost -> topologySize(image.definitions(), vhost)));
             return;
         }
         DefinitionsDelta change = delta.definitions();
-        topologyBytes.addAndGet(estimateTopologyBytes(
-                        change.exchangesDeclared(), change.queuesDeclared(), change.bindingsAdded())
-                - estimateTopologyBytes(change.exchangesDeleted(), change.queuesDeleted(), change.bindingsRemoved()));
+        topologyBytes.addAndGet(
+                topologySize(change.exchangesDeclared(), change.queuesDeclared(), change.bindingsAdded())
+                        - topologySize(change.exchangesDeleted(), change.queuesDeleted(), change.bindingsRemoved()));
     }
 
     /** Proposes the change if it is within the limits, and refuses it otherwise. */
@@ -104,12 +104,12 @@ public final class DefinitionLimits implements MetadataListener {
 
     private @Nullable String checkHeapLimit(long addedBytes, DefinitionChange change, ClusterImage image) {
         long limit = HeapBudget.DEFINITIONS.limitGivenUsage(clientBytes.getAsLong(), heapBytes);
-        String limitDescription = limit < HeapBudget.DEFINITIONS.bytesFor(heapBytes)
+        String description = limit < HeapBudget.DEFINITIONS.bytesFor(heapBytes)
                 ? "the heap that its clients leave"
                 : "half of its heap";
         return usedBytes(image) + proposedBytes.get() + addedBytes > limit && isNew(change, image.definitions())
                 ? "the queues, exchanges, bindings, users and vhosts on node " + self + " have reached their limit of "
-                        + (limit >> 20) + " MiB, " + limitDescription + ". Delete some, or raise -Xmx"
+                        + (limit >> 20) + " MiB, " + description + ". Delete some, or raise -Xmx"
                 : null;
     }
 
@@ -125,19 +125,17 @@ public final class DefinitionLimits implements MetadataListener {
         if (change instanceof DefinitionChange.PutPolicy put) {
             Collection<PolicyDefinition> existing =
                     image.policies(put.policy().vhost()).values();
-            return checkCountAndSize(
-                    "policies", change, image, put.policy(), existing, DefinitionLimits::estimateBytes);
+            return checkQuota("policies", change, image, put.policy(), existing, DefinitionLimits::sizeOf);
         }
         if (change instanceof DefinitionChange.PutOperatorPolicy put) {
             Collection<PolicyDefinition> existing =
                     image.operatorPolicies(put.policy().vhost()).values();
-            return checkCountAndSize(
-                    "operator policies", change, image, put.policy(), existing, DefinitionLimits::estimateBytes);
+            return checkQuota("operator policies", change, image, put.policy(), existing, DefinitionLimits::sizeOf);
         }
         if (change instanceof DefinitionChange.PutParameter put) {
             Collection<ParameterDefinition> existing =
                     image.parameters(put.parameter().vhost());
-            return checkCountAndSize(
+            return checkQuota(
                     "parameters",
                     change,
                     image,
@@ -147,7 +145,7 @@ public final class DefinitionLimits implements MetadataListener {
         }
         if (change instanceof DefinitionChange.PutGlobalParameter put) {
             Collection<Object> existing = image.globalParameters().values();
-            return checkCountAndSize("global parameters", change, image, put.value(), existing, HeapEstimate::of);
+            return checkQuota("global parameters", change, image, put.value(), existing, HeapEstimate::of);
         }
         if (change instanceof DefinitionChange.PutPermission put) {
             return checkPermissionLimit(change, image, put.permission().vhost());
@@ -166,20 +164,20 @@ public final class DefinitionLimits implements MetadataListener {
                 : null;
     }
 
-    private <T> @Nullable String checkCountAndSize(
+    private <T> @Nullable String checkQuota(
             String kind,
             DefinitionChange change,
             DefinitionsImage image,
             T setting,
             Collection<T> existing,
-            ToLongFunction<T> sizeFunction) {
+            ToLongFunction<T> sizer) {
         if (existing.size() >= MAX_SETTINGS && isNew(change, image)) {
             return "the limit of " + MAX_SETTINGS + " " + kind + " is reached. Delete some";
         }
-        long settingBytes = sizeFunction.applyAsLong(setting);
+        long settingBytes = sizer.applyAsLong(setting);
         long maxBytes = HeapBudget.SETTINGS.bytesFor(heapBytes);
-        return settingBytes > LARGE_SETTING_THRESHOLD_BYTES
-                        && settingBytes + sum(existing, sizeFunction) > maxBytes
+        return settingBytes > LARGE_SETTING_BYTES
+                        && settingBytes + sum(existing, sizer) > maxBytes
                         && hasEffect(change, image)
                 ? "the " + kind + " would take more than " + (maxBytes >> 20) + " MiB, a sixteenth of the heap of node "
                         + self + ". Delete large ones, or raise -Xmx"
@@ -189,13 +187,13 @@ public final class DefinitionLimits implements MetadataListener {
     /** Returns an upper bound for what the change adds to {@link #usedBytes}, if it creates a new object. */
     private static long estimateAddedBytes(DefinitionChange change) {
         if (change instanceof DefinitionChange.DeclareQueue declare) {
-            return estimateBytes(declare.queue()) + REPLICA_BYTES;
+            return sizeOf(declare.queue()) + REPLICA_BYTES;
         }
         if (change instanceof DefinitionChange.DeclareExchange declare) {
-            return estimateBytes(declare.exchange());
+            return sizeOf(declare.exchange());
         }
         if (change instanceof DefinitionChange.Bind bind) {
-            return estimateBytes(bind.binding());
+            return sizeOf(bind.binding());
         }
         if (change instanceof DefinitionChange.PutUser) {
             return USER_BYTES;
@@ -203,37 +201,37 @@ public final class DefinitionLimits implements MetadataListener {
         return change instanceof DefinitionChange.PutVhost ? VHOST_BYTES : 0;
     }
 
-    private static long estimateTopologyBytes(DefinitionsImage image, VhostName vhost) {
+    private static long topologySize(DefinitionsImage image, VhostName vhost) {
         Collection<ExchangeDefinition> exchanges = image.exchanges(vhost).values();
         return sum(
                         exchanges,
-                        exchange -> estimateBytes(exchange)
-                                + sum(image.bindingsFrom(exchange.name()), DefinitionLimits::estimateBytes))
-                + sum(image.allQueues(vhost).values(), DefinitionLimits::estimateBytes);
+                        exchange ->
+                                sizeOf(exchange) + sum(image.bindingsFrom(exchange.name()), DefinitionLimits::sizeOf))
+                + sum(image.allQueues(vhost).values(), DefinitionLimits::sizeOf);
     }
 
-    private static long estimateTopologyBytes(
+    private static long topologySize(
             Collection<ExchangeDefinition> exchanges,
             Collection<QueueDefinition> queues,
             Collection<BindingDefinition> bindings) {
-        return sum(exchanges, DefinitionLimits::estimateBytes)
-                + sum(queues, DefinitionLimits::estimateBytes)
-                + sum(bindings, DefinitionLimits::estimateBytes);
+        return sum(exchanges, DefinitionLimits::sizeOf)
+                + sum(queues, DefinitionLimits::sizeOf)
+                + sum(bindings, DefinitionLimits::sizeOf);
     }
 
-    private static <T> long sum(Collection<T> items, ToLongFunction<T> sizeFunction) {
-        return items.isEmpty() ? 0 : items.stream().mapToLong(sizeFunction).sum();
+    private static <T> long sum(Collection<T> items, ToLongFunction<T> sizer) {
+        return items.isEmpty() ? 0 : items.stream().mapToLong(sizer).sum();
     }
 
-    private static long estimateBytes(ExchangeDefinition exchange) {
+    private static long sizeOf(ExchangeDefinition exchange) {
         return EXCHANGE_BYTES + HeapEstimate.of(exchange.name().value()) + HeapEstimate.of(exchange.arguments());
     }
 
-    private static long estimateBytes(QueueDefinition queue) {
+    private static long sizeOf(QueueDefinition queue) {
         return QUEUE_BYTES + HeapEstimate.of(queue.name().value()) + HeapEstimate.of(queue.arguments());
     }
 
-    private static long estimateBytes(BindingDefinition binding) {
+    private static long sizeOf(BindingDefinition binding) {
         return BINDING_BYTES
                 + HeapEstimate.of(binding.source().value())
                 + HeapEstimate.of(binding.destination().name())
@@ -241,7 +239,7 @@ public final class DefinitionLimits implements MetadataListener {
                 + HeapEstimate.of(binding.arguments());
     }
 
-    private static long estimateBytes(PolicyDefinition policy) {
+    private static long sizeOf(PolicyDefinition policy) {
         return HeapEstimate.of(policy.pattern()) + HeapEstimate.of(policy.definition());
     }
 }

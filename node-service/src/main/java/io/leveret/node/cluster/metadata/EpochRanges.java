@@ -68,12 +68,12 @@ public final class EpochRanges {
      * a later generation from the other cluster.
      */
     static void skipLostEpochs(ClusterEdit edit) {
-        edit.definitions.internal().replications().forEach((vhost, replication) -> {
-            long base = withGeneration(replication.epochBase(), edit.generation) + FORCED_BOOT_STEP;
+        edit.definitions.internal().replications().forEach((vhost, state) -> {
+            long base = withGeneration(state.epochBase(), edit.generation) + FORCED_BOOT_STEP;
             setReplication(
                     edit,
                     new DefinitionChange.SetReplication(
-                            vhost, replication.withEpochBase(base).nextRevision()));
+                            vhost, state.withEpochBase(base).nextRevision()));
         });
     }
 }

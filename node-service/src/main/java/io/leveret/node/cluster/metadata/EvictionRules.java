@@ -21,13 +21,11 @@ public final class EvictionRules {
     private EvictionRules() {}
 
     static Outcome evict(ClusterEdit edit, Evict command) {
-        return applyToMatchingQueues(
-                edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
+        return applyTo(edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
     static Outcome takeOver(ClusterEdit edit, TakeOver command) {
-        return applyToMatchingQueues(
-                edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
+        return applyTo(edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
     /**
@@ -88,15 +86,15 @@ public final class EvictionRules {
             if (!queue.isLedBy(command.node())) {
                 return false;
             }
-            int requiredCount = requiredInSync(edit, queue);
-            return queue.inSync().size() > requiredCount
-                    && (!isZoneAware || requiredCount < 2 || preservesZoneRedundancy(image, queue, command.node()));
+            int required = requiredInSync(edit, queue);
+            return queue.inSync().size() > required
+                    && (!isZoneAware || required < 2 || preservesZoneRedundancy(image, queue, command.node()));
         };
     }
 
-    private static boolean preservesZoneRedundancy(ClusterImage image, QueuePlacement queue, NodeName leavingNode) {
+    private static boolean preservesZoneRedundancy(ClusterImage image, QueuePlacement queue, NodeName leaving) {
         List<NodeName> remaining = new ArrayList<>(queue.inSync());
-        remaining.remove(leavingNode);
+        remaining.remove(leaving);
         return spansZones(image, remaining) || !spansZones(image, queue.inSync());
     }
 
@@ -110,11 +108,10 @@ public final class EvictionRules {
     }
 
     /** Applies the command to each matching queue. While a queue has a leader, all its in-sync replicas are live. */
-    private static Outcome applyToMatchingQueues(
-            ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> isAffected) {
-        ClusterNode recordedNode = edit.nodes.get(node);
+    private static Outcome applyTo(ClusterEdit edit, NodeName node, long boot, Predicate<QueuePlacement> isAffected) {
+        ClusterNode recorded = edit.nodes.get(node);
         boolean isChanged = false;
-        if (recordedNode != null && recordedNode.isLive() && recordedNode.boot() == boot) {
+        if (recorded != null && recorded.isLive() && recorded.boot() == boot) {
             for (QueuePlacement placement : edit.placements.values()) {
                 if (isAffected.test(placement)) {
                     PlacementEdit placementEdit = new PlacementEdit(edit, placement);

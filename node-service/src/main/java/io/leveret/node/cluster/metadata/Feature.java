@@ -75,7 +75,7 @@ public enum Feature {
 
     /** Returns those of the given flags that come from a later release. */
     public static List<String> unknownFlags(Collection<String> flags) {
-        return flags.stream().filter(each -> !flags().contains(each)).toList();
+        return flags.stream().filter(flag -> !flags().contains(flag)).toList();
     }
 
     /**

@@ -36,7 +36,7 @@ public record FeatureFlags(ClusterImage image) {
     public List<NodeName> nodesLacking(Feature feature) {
         return Stream.concat(image.nodes().keySet().stream(), image.addresses().keySet().stream())
                 .distinct()
-                .filter(node -> announcedRelease(node)
+                .filter(node -> releaseOf(node)
                         .filter(release -> release.features().contains(feature.flag()))
                         .isEmpty())
                 .toList();
@@ -44,7 +44,7 @@ public record FeatureFlags(ClusterImage image) {
 
     /** Returns the version that the node last ran, or null if it has not announced one. */
     public @Nullable String version(NodeName node) {
-        return announcedRelease(node).map(InternalState.Release::version).orElse(null);
+        return releaseOf(node).map(InternalState.Release::version).orElse(null);
     }
 
     /** Returns the changes that this process should propose now, or none if it is not its node's recorded boot. */
@@ -63,9 +63,9 @@ public record FeatureFlags(ClusterImage image) {
                 changes.add(changeToEnable(feature.flag()));
             }
         }
-        for (String each : state().releases().keySet()) {
-            if (image.nodes().keySet().stream().noneMatch(node -> node.value().equals(each))) {
-                changes.add(new DefinitionChange.SetRelease(each, null));
+        for (String name : state().releases().keySet()) {
+            if (image.nodes().keySet().stream().noneMatch(node -> node.value().equals(name))) {
+                changes.add(new DefinitionChange.SetRelease(name, null));
             }
         }
         return changes;
@@ -73,7 +73,7 @@ public record FeatureFlags(ClusterImage image) {
 
     /** Whether the node's recorded boot has announced everything that it currently can. */
     public boolean isAnnounced(NodeName node, @Nullable String zone) {
-        return announcedRelease(node)
+        return releaseOf(node)
                 .filter(release -> Objects.equals(release.zone(), zoneIfSupported(zone)))
                 .isPresent();
     }
@@ -82,7 +82,7 @@ public record FeatureFlags(ClusterImage image) {
         return isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
     }
 
-    private Optional<InternalState.Release> announcedRelease(NodeName name) {
+    private Optional<InternalState.Release> releaseOf(NodeName name) {
         ClusterNode node = image.node(name);
         return Optional.ofNullable(state().releases().get(name.value()))
                 .filter(release -> node != null && release.boot() == node.boot());

@@ -14,7 +14,7 @@ public final class FormatVersionCheck {
      * @throws UnknownFormatException if the data was written by another release
      */
     public static void throwIfUnknownFormat(Object location, RuntimeException failure) throws UnknownFormatException {
-        String unknownFormat = failure instanceof CodecException codecException ? codecException.unknown() : null;
+        String unknownFormat = failure instanceof CodecException e ? e.unsupported() : null;
         if (unknownFormat != null) {
             throw new UnknownFormatException(location, unknownFormat);
         }

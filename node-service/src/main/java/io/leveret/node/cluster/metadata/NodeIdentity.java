@@ -39,23 +39,22 @@ public final class NodeIdentity {
      *
      * @throws IOException if the file is corrupt or cannot be written
      */
-    public static NodeIdentity incrementBoot(Path directory, Randomness randomness, NodeClock clock)
-            throws IOException {
-        FileTree.createDirectories(directory);
-        AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
+    public static NodeIdentity incrementBoot(Path dir, Randomness random, NodeClock clock) throws IOException {
+        FileTree.createDirectories(dir);
+        AtomicFile file = new AtomicFile(dir.resolve(FILE_NAME));
         Optional<byte[]> bytes = file.read();
         if (bytes.isPresent()) {
             NodeIdentity previous = read(file, bytes.get());
             return previous.raiseBootAbove(previous.boot);
         }
-        UUID storeId = new UUID(randomness.nextLong(), randomness.nextLong());
+        UUID storeId = new UUID(random.nextLong(), random.nextLong());
         long seconds = clock.currentTimeMillis() / MILLIS_PER_SECOND - EPOCH_SECONDS_2026;
         return new NodeIdentity(file, storeId, 0).raiseBootAbove(Math.max(0, seconds));
     }
 
     /** Reads the identity that a data directory was last used with. Returns empty for a new directory. */
-    public static Optional<NodeIdentity> readLast(Path directory) throws IOException {
-        AtomicFile file = new AtomicFile(directory.resolve(FILE_NAME));
+    public static Optional<NodeIdentity> readLast(Path dir) throws IOException {
+        AtomicFile file = new AtomicFile(dir.resolve(FILE_NAME));
         Optional<byte[]> bytes = file.read();
         return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()));
     }
@@ -66,9 +65,9 @@ public final class NodeIdentity {
      *
      * @throws IOException if the file is corrupt or cannot be written
      */
-    public static void renewStoreId(Path directory, Randomness randomness, NodeClock clock) throws IOException {
-        NodeIdentity previous = incrementBoot(directory, randomness, clock);
-        new NodeIdentity(previous.file, new UUID(randomness.nextLong(), randomness.nextLong()), 0)
+    public static void renewStoreId(Path dir, Randomness random, NodeClock clock) throws IOException {
+        NodeIdentity previous = incrementBoot(dir, random, clock);
+        new NodeIdentity(previous.file, new UUID(random.nextLong(), random.nextLong()), 0)
                 .raiseBootAbove(previous.boot);
     }
 

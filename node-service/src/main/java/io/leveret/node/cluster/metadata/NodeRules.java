@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class NodeRules {
     private NodeRules() {}
 
-    /** @param returnedReplicas see {@link ClusterCommand.NodeBack#replicas} */
-    static Outcome applyNodeUp(ClusterEdit edit, NodeUp command, Map<Long, Long> returnedReplicas) {
+    /** @param returned see {@link ClusterCommand.NodeBack#replicas} */
+    static Outcome applyNodeUp(ClusterEdit edit, NodeUp command, Map<Long, Long> returned) {
         ClusterNode recorded = edit.nodes.get(command.node());
         boolean isNewBoot = recorded == null || command.boot() > recorded.boot();
-        boolean isSameBootRejoining = recorded != null && command.boot() == recorded.boot() && !recorded.isLive();
-        if (recorded != null && !isNewBoot && !isSameBootRejoining) {
+        boolean isRejoining = recorded != null && command.boot() == recorded.boot() && !recorded.isLive();
+        if (recorded != null && !isNewBoot && !isRejoining) {
             return Outcome.refused(
                     RefusalKind.STALE, "boot " + recorded.boot() + " of " + recorded.name() + " is recorded");
         }
@@ -53,7 +53,7 @@ final class NodeRules {
         boolean isNewStore = recorded != null && !recorded.storeId().equals(command.storeId());
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
-            Long generation = isNewBoot ? returnedReplicas.get(placement.incarnation()) : null;
+            Long generation = isNewBoot ? returned.get(placement.incarnation()) : null;
             if (generation != null || placement.replica(command.node()) != null) {
                 PlacementEdit placementEdit = new PlacementEdit(edit, placement);
                 if (generation != null) {
@@ -89,7 +89,7 @@ final class NodeRules {
         List<QueueName> lostQueues = new ArrayList<>();
         for (QueuePlacement placement : edit.placements.values()) {
             if (placement.replica(node) != null) {
-                finish(editWithNodeDown(edit, placement, node, cause), placement, lostQueues);
+                finish(nodeDownEdit(edit, placement, node, cause), placement, lostQueues);
             }
         }
         lostQueues.addAll(orphanedExclusiveQueues(edit, node, null));
@@ -106,12 +106,11 @@ final class NodeRules {
         } else if (placement.replica(node) == null) {
             return placement;
         }
-        PlacementEdit placementEdit = editWithNodeDown(edit, placement, node, cause);
+        PlacementEdit placementEdit = nodeDownEdit(edit, placement, node, cause);
         return placementEdit.isLost() ? null : placementEdit.result();
     }
 
-    private static PlacementEdit editWithNodeDown(
-            ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
+    private static PlacementEdit nodeDownEdit(ClusterEdit edit, QueuePlacement placement, NodeName node, Cause cause) {
         PlacementEdit placementEdit = new PlacementEdit(edit, placement);
         placementEdit.onNodeDown(node, cause);
         return placementEdit;
@@ -173,12 +172,12 @@ final class NodeRules {
         if (edit.nodes.keySet().equals(Set.of(command.node()))) {
             return Outcome.refused(RefusalKind.PRECONDITION_FAILED, "node " + command.node() + " is the last one");
         }
-        List<QueueName> dependentQueues = queuesDependingOn(edit, command.node());
-        return dependentQueues.isEmpty()
+        List<QueueName> dependents = queuesDependingOn(edit, command.node());
+        return dependents.isEmpty()
                 ? forgetNode(edit, new ForgetNode(command.node()))
                 : Outcome.refused(
                         RefusalKind.PRECONDITION_FAILED,
-                        "queue " + dependentQueues.get(0) + " needs node " + command.node());
+                        "queue " + dependents.get(0) + " needs node " + command.node());
     }
 
     static Outcome rename(ClusterEdit edit, RenameNode command) {
@@ -220,12 +219,12 @@ final class NodeRules {
                     || (placement.replicas().size() == 1 && edit.mirroringPolicy(placement.queue()) == null)) {
                 continue;
             }
-            boolean hasCompleteReplicaElsewhere = placement.replicas().stream()
+            boolean hasOtherCopy = placement.replicas().stream()
                     .anyMatch(other -> !other.equals(replica)
                             && other.isInSync()
                             && other.isHolder()
                             && edit.isLive(other.node()));
-            if (replica.isAbandoned() || !placement.isOpened() || !hasCompleteReplicaElsewhere) {
+            if (replica.isAbandoned() || !placement.isOpened() || !hasOtherCopy) {
                 queues.add(placement.queue());
             }
         }
@@ -282,11 +281,10 @@ final class NodeRules {
     }
 
     /** Returns the exclusive queues owned by the node's connections, except for those of the given boot. */
-    private static List<QueueName> orphanedExclusiveQueues(
-            ClusterEdit edit, NodeName node, @Nullable Long excludedBoot) {
+    private static List<QueueName> orphanedExclusiveQueues(ClusterEdit edit, NodeName node, @Nullable Long liveBoot) {
         return edit.definitions.owners().entrySet().stream()
                 .filter(entry -> entry.getValue().node().equals(node))
-                .filter(entry -> excludedBoot == null || entry.getValue().boot() != excludedBoot)
+                .filter(entry -> liveBoot == null || entry.getValue().boot() != liveBoot)
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -294,8 +292,8 @@ final class NodeRules {
     private static void deleteLost(ClusterEdit edit, List<QueueName> queues) {
         List<ExchangeName> exchanges = new ArrayList<>();
         if (!new FeatureFlags(edit.image()).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
-            edit.transientExchanges.forEach((name, declarationIndex) -> {
-                if (!hasLiveProcessOlderThan(edit, declarationIndex)) {
+            edit.transientExchanges.forEach((name, declaredAt) -> {
+                if (!hasLiveProcessOlderThan(edit, declaredAt)) {
                     exchanges.add(name);
                 }
             });
@@ -306,9 +304,9 @@ final class NodeRules {
     }
 
     /** Releases before 1.2.0 keep a non-durable exchange only while a process that predates it is running. */
-    private static boolean hasLiveProcessOlderThan(ClusterEdit edit, long declarationIndex) {
+    private static boolean hasLiveProcessOlderThan(ClusterEdit edit, long declaredAt) {
         for (ClusterNode node : edit.nodes.values()) {
-            if (node.isLive() && node.upSince() < declarationIndex) {
+            if (node.isLive() && node.upSince() < declaredAt) {
                 return true;
             }
         }

@@ -23,7 +23,7 @@ final class PlacementEdit {
         STOP
     }
 
-    private final ClusterEdit clusterEdit;
+    private final ClusterEdit cluster;
     private final QueuePlacement original;
     private final boolean isDurable;
     private final long version;
@@ -35,11 +35,11 @@ final class PlacementEdit {
     private final List<Replica> replicas;
     private boolean isLost;
 
-    PlacementEdit(ClusterEdit clusterEdit, QueuePlacement original) {
-        this.clusterEdit = clusterEdit;
+    PlacementEdit(ClusterEdit cluster, QueuePlacement original) {
+        this.cluster = cluster;
         this.original = original;
-        this.isDurable = clusterEdit.isDurable(original.queue());
-        this.version = clusterEdit.nextAbove(original.version());
+        this.isDurable = cluster.isDurable(original.queue());
+        this.version = cluster.nextAbove(original.version());
         this.epoch = original.epoch();
         this.leader = original.leader();
         this.isOpened = original.isOpened();
@@ -55,7 +55,7 @@ final class PlacementEdit {
     /** Writes the result to the image, unless the queue is lost. The caller must delete a lost queue. */
     void finish() {
         if (!isLost) {
-            clusterEdit.put(result());
+            cluster.put(result());
         }
     }
 
@@ -83,14 +83,13 @@ final class PlacementEdit {
     }
 
     void join(NodeName node) {
-        updateReplica(node, replica -> replica.withInSync(true).withHolder(true));
+        update(node, replica -> replica.withInSync(true).withHolder(true));
     }
 
     /** Removes a mirror from the in-sync set. */
     void leaveInSyncSet(NodeName node) {
         boolean staysHolder = !isOpened;
-        updateReplica(
-                node, replica -> replica.leavingInSyncSetAt(version).withHolder(staysHolder && replica.isHolder()));
+        update(node, replica -> replica.leavingInSyncSetAt(version).withHolder(staysHolder && replica.isHolder()));
     }
 
     void moveLeader(NodeName to) {
@@ -99,21 +98,21 @@ final class PlacementEdit {
 
     /** Starts a new epoch above the given one, with the same leader. */
     void raiseEpoch(long floorEpoch) {
-        epoch = clusterEdit.nextAbove(Math.max(epoch, floorEpoch));
+        epoch = cluster.nextAbove(Math.max(epoch, floorEpoch));
         isOpened = false;
     }
 
     void markMerged(NodeName node) {
-        updateReplica(node, replica -> replica.withAbandoned(false));
+        update(node, replica -> replica.withAbandoned(false));
     }
 
     void addReplica(NodeName node) {
-        replicas.add(new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
+        replicas.add(new Replica(node, cluster.nextReplicaGeneration(), 0, false, false, false));
     }
 
     /** Moves a replica to its node's new name. The node is down, so it cannot be the leader. */
     void rename(NodeName from, NodeName to) {
-        updateReplica(
+        update(
                 from,
                 replica -> new Replica(
                         to,
@@ -142,7 +141,7 @@ final class PlacementEdit {
 
     /** Replaces the node's replica with an empty one of a new generation, for example after its disk was lost. */
     void wipe(NodeName node) {
-        updateReplica(node, replica -> new Replica(node, clusterEdit.nextReplicaGeneration(), 0, false, false, false));
+        update(node, replica -> new Replica(node, cluster.nextReplicaGeneration(), 0, false, false, false));
     }
 
     /** Replaces the node's replica, if any, with an earlier one that the leader then merges. */
@@ -164,7 +163,7 @@ final class PlacementEdit {
         boolean hasOtherHolder = replicas.stream()
                 .anyMatch(replica -> replica.isHolder() && !replica.node().equals(node));
         if (hasOtherHolder) {
-            updateReplica(
+            update(
                     node,
                     replica -> (replica.isInSync() ? replica.leavingInSyncSetAt(version) : replica).withHolder(false));
         }
@@ -225,12 +224,12 @@ final class PlacementEdit {
      */
     private void onLeaderLost(NodeName formerLeader, @Nullable NodeName emptyNode) {
         isOpened = false;
-        for (Replica each : replicas) {
-            if (each.isInSync() && !each.node().equals(formerLeader) && clusterEdit.isLive(each.node())) {
+        for (Replica mirror : replicas) {
+            if (mirror.isInSync() && !mirror.node().equals(formerLeader) && cluster.isLive(mirror.node())) {
                 if (replica(formerLeader).isInSync()) {
-                    updateReplica(formerLeader, replica -> replica.leavingInSyncSetAt(version));
+                    update(formerLeader, replica -> replica.leavingInSyncSetAt(version));
                 }
-                startEpoch(each.node(), Promotion.Kind.CLEAN);
+                startEpoch(mirror.node(), Promotion.Kind.CLEAN);
                 return;
             }
         }
@@ -254,25 +253,25 @@ final class PlacementEdit {
         if (isUncleanAllowed() && promoteUnclean(emptyNode, Promotion.Kind.UNCLEAN)) {
             return;
         }
-        isLost = !isDurable && (clusterEdit.isV1Command || !isAwaitingInSyncReplica(restartedNode));
+        isLost = !isDurable && (cluster.isV1Command || !isAwaitingInSyncReplica(restartedNode));
     }
 
     /** Whether the policy makes a live mirror wait for an in-sync replica that may return with its memory intact. */
     private boolean isAwaitingInSyncReplica(@Nullable NodeName restartedNode) {
-        return replicas.stream().anyMatch(replica -> clusterEdit.isLive(replica.node()))
+        return replicas.stream().anyMatch(replica -> cluster.isLive(replica.node()))
                 && replicas.stream()
                         .anyMatch(replica -> replica.isInSync()
-                                && !clusterEdit.isLive(replica.node())
+                                && !cluster.isLive(replica.node())
                                 && !replica.node().equals(restartedNode));
     }
 
     private boolean isUncleanAllowed() {
-        return MirroringPolicy.promotesUnsynchronised(clusterEdit.mirroringPolicy(original.queue()), isStopped);
+        return MirroringPolicy.promotesUnsynchronised(cluster.mirroringPolicy(original.queue()), isStopped);
     }
 
     private boolean promoteFirstLive(Predicate<Replica> isEligible, Promotion.Kind kind) {
         for (Replica replica : replicas) {
-            if (isEligible.test(replica) && clusterEdit.isLive(replica.node())) {
+            if (isEligible.test(replica) && cluster.isLive(replica.node())) {
                 promoteLossy(replica.node(), kind);
                 return true;
             }
@@ -284,7 +283,7 @@ final class PlacementEdit {
         Replica best = null;
         for (Replica replica : replicas) {
             boolean isCandidate =
-                    clusterEdit.isLive(replica.node()) && !replica.node().equals(emptyNode);
+                    cluster.isLive(replica.node()) && !replica.node().equals(emptyNode);
             if (isCandidate && (best == null || replica.leftAt() > best.leftAt())) {
                 best = replica;
             }
@@ -304,7 +303,7 @@ final class PlacementEdit {
      */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
         shrinkInSyncSetTo(node);
-        updateReplica(node, replica -> replica.withInSync(true));
+        update(node, replica -> replica.withInSync(true));
         replicas.replaceAll(replica -> replica.withAbandoned(!replica.node().equals(node)));
         startEpoch(node, kind);
         lossyEpoch = epoch;
@@ -316,10 +315,10 @@ final class PlacementEdit {
     }
 
     private void startEpoch(@Nullable NodeName node, Promotion.Kind kind) {
-        epoch = clusterEdit.nextAbove(epoch);
+        epoch = cluster.nextAbove(epoch);
         isOpened = false;
         leader = node;
-        clusterEdit.addPromotion(
+        cluster.addPromotion(
                 new Promotion(original.queue(), original.incarnation(), kind, original.leader(), node, epoch));
     }
 
@@ -332,7 +331,7 @@ final class PlacementEdit {
         throw new IllegalStateException("no replica of " + original.queue() + " on " + node);
     }
 
-    private void updateReplica(NodeName node, UnaryOperator<Replica> update) {
-        replicas.replaceAll(replica -> Objects.equals(replica.node(), node) ? update.apply(replica) : replica);
+    private void update(NodeName node, UnaryOperator<Replica> change) {
+        replicas.replaceAll(replica -> Objects.equals(replica.node(), node) ? change.apply(replica) : replica);
     }
 }

@@ -47,8 +47,8 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
      * contents being checked.
      */
     public boolean mayDeleteUnassigned(long boot) {
-        ClusterNode recordedNode = image.node(self);
-        return recordedNode != null && recordedNode.storeId().equals(storeId) && recordedNode.boot() == boot;
+        ClusterNode recorded = image.node(self);
+        return recorded != null && recorded.storeId().equals(storeId) && recorded.boot() == boot;
     }
 
     /**
@@ -58,23 +58,23 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
      *     absent, rolled back, or left behind by a forced boot
      * @return the verdicts, keyed by replica generation
      */
-    public Map<Long, Verdict> verdictsAtStartup(List<StoredReplica> storedReplicas, boolean isReturning) {
-        ClusterNode recordedNode = image.node(self);
-        boolean isRecordedStore = recordedNode != null && recordedNode.storeId().equals(storeId);
+    public Map<Long, Verdict> verdictsAtStartup(List<StoredReplica> stored, boolean isReturning) {
+        ClusterNode recorded = image.node(self);
+        boolean isRecordedStore = recorded != null && recorded.storeId().equals(storeId);
         boolean mayMerge = isReturning && new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
         Map<Long, QueuePlacement> assigned = isRecordedStore ? assignedQueues() : Map.of();
 
         Map<Long, Verdict> verdicts = new HashMap<>();
-        Set<Long> claimedIncarnations = new HashSet<>();
-        for (StoredReplica replica : storedReplicas) {
+        Set<Long> claimed = new HashSet<>();
+        for (StoredReplica replica : stored) {
             QueuePlacement queue = assigned.get(replica.generation());
             if (queue != null && belongsTo(replica, queue)) {
                 verdicts.put(replica.generation(), Verdict.KEEP);
-                claimedIncarnations.add(queue.incarnation());
+                claimed.add(queue.incarnation());
             }
         }
         // A node can hold only one replica per queue, so only the newest can be merged.
-        for (StoredReplica replica : storedReplicas.stream()
+        for (StoredReplica replica : stored.stream()
                 .sorted(Comparator.comparingLong(StoredReplica::generation).reversed())
                 .toList()) {
             QueuePlacement queue = image.placement(replica.incarnation());
@@ -84,7 +84,7 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
                     && (queue == null || belongsTo(replica, queue));
             if (replica.messages() == 0 || (isFromThisHistory && isRecordedStore && !isReturning)) {
                 verdicts.putIfAbsent(replica.generation(), Verdict.DELETE);
-            } else if (isFromThisHistory && mayMerge && queue != null && claimedIncarnations.add(queue.incarnation())) {
+            } else if (isFromThisHistory && mayMerge && queue != null && claimed.add(queue.incarnation())) {
                 verdicts.put(replica.generation(), Verdict.MERGE);
             } else {
                 verdicts.putIfAbsent(replica.generation(), Verdict.SET_ASIDE);
@@ -97,9 +97,9 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     public Map<Long, QueuePlacement> assignedQueues() {
         Map<Long, QueuePlacement> queues = new HashMap<>();
         for (QueuePlacement placement : image.placements().values()) {
-            Replica localReplica = placement.replica(self);
-            if (localReplica != null) {
-                queues.put(localReplica.generation(), placement);
+            Replica replica = placement.replica(self);
+            if (replica != null) {
+                queues.put(replica.generation(), placement);
             }
         }
         return queues;

@@ -45,10 +45,10 @@ public final class SnapshotCodec {
         out.putVarint(image.placements.size());
         image.placements.values().forEach(placement -> write(out, placement));
         out.putVarint(image.transientExchanges.size());
-        image.transientExchanges.forEach((name, declarationIndex) -> {
+        image.transientExchanges.forEach((name, declaredAt) -> {
             out.putText(name.vhost().value());
             out.putText(name.value());
-            out.putVarint(declarationIndex);
+            out.putVarint(declaredAt);
         });
         out.putVarint(image.results.size());
         image.results.forEach((node, client) -> write(out, node, client));

@@ -80,9 +80,9 @@ public final class TransientExchangeRestorer implements MetadataListener {
             return;
         }
         // An early listener still sees the previous image in the store.
-        List<DefinitionChange> restoringChanges = restoringChanges(store.image(), changes);
-        if (!restoringChanges.isEmpty()) {
-            pending.addAll(restoringChanges);
+        List<DefinitionChange> restores = restoringChanges(store.image(), changes);
+        if (!restores.isEmpty()) {
+            pending.addAll(restores);
             firstCompleteIndex = Long.MAX_VALUE;
             if (restoreFuture == null) {
                 restoreFuture = new CompletableFuture<>();
@@ -101,17 +101,17 @@ public final class TransientExchangeRestorer implements MetadataListener {
                         List.of())
                 .applyTo(before)
                 .image();
-        List<DefinitionChange> restoringChanges = new ArrayList<>();
+        List<DefinitionChange> result = new ArrayList<>();
         changes.queuesDeleted().stream()
                 .filter(queue -> desired.queue(queue.name()) != null)
-                .forEach(queue -> restoringChanges.add(new DefinitionChange.DeclareQueue(queue, null)));
+                .forEach(queue -> result.add(new DefinitionChange.DeclareQueue(queue, null)));
         changes.exchangesDeleted().stream()
                 .filter(exchange -> desired.exchange(exchange.name()) != null)
-                .forEach(exchange -> restoringChanges.add(new DefinitionChange.DeclareExchange(exchange)));
+                .forEach(exchange -> result.add(new DefinitionChange.DeclareExchange(exchange)));
         changes.bindingsRemoved().stream()
                 .filter(desired::hasBinding)
-                .forEach(binding -> restoringChanges.add(new DefinitionChange.Bind(binding)));
-        return restoringChanges;
+                .forEach(binding -> result.add(new DefinitionChange.Bind(binding)));
+        return result;
     }
 
     private void restore() {
@@ -133,7 +133,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
                 .map(change -> propose(change).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
-                .thenRun(() -> removeCompleted(changes, outcomes));
+                .thenRun(() -> removeDone(changes, outcomes));
     }
 
     private CompletionStage<Outcome> propose(DefinitionChange change) {
@@ -147,8 +147,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
      * Removes completed changes. A refused change may have overtaken one that it depends on, so it is dropped only
      * after an attempt that made no progress.
      */
-    private synchronized void removeCompleted(
-            List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
+    private synchronized void removeDone(List<DefinitionChange> changes, List<CompletableFuture<Outcome>> outcomes) {
         boolean hasProgress =
                 outcomes.stream().anyMatch(future -> !future.join().isRefused());
         for (int i = 0; i < changes.size(); i++) {

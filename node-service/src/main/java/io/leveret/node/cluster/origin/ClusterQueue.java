@@ -30,16 +30,16 @@ final class ClusterQueue implements QueueHandle {
     private final QueueRoute route;
     private final PublisherOrigins publishers;
     private final OriginSubscriptions subscriptions;
-    private final LeaderQueryClient queryClient;
+    private final LeaderQueryClient queries;
     private final LocalUsage usage;
     private final long deadlineNanos;
 
-    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient queryClient) {
+    ClusterQueue(QueueRoute route, OriginContext context, RemoteQueueService service, LeaderQueryClient queries) {
         this.route = route;
         this.publishers = new PublisherOrigins(route, context);
         this.usage = new LocalUsage(context.clock);
         this.subscriptions = new OriginSubscriptions(route, context, service, usage);
-        this.queryClient = queryClient;
+        this.queries = queries;
         this.deadlineNanos = context.publishDeadlineNanos;
     }
 
@@ -126,9 +126,9 @@ final class ClusterQueue implements QueueHandle {
         publishers.onPublisherClosed(publisher);
     }
 
-    /** Routes a leader's response to a local channel. @param callerExecutor the calling executor */
-    void dispatchToOrigin(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
-        publishers.onLeaderMessage(callerExecutor, message);
+    /** Routes a leader's response to a local channel. @param caller the calling executor */
+    void dispatchToOrigin(SerialExecutor caller, OriginMessage.ToOrigin message) {
+        publishers.onLeaderMessage(caller, message);
     }
 
     // ---- consumers
@@ -139,31 +139,30 @@ final class ClusterQueue implements QueueHandle {
     }
 
     @Override
-    public CompletionStage<Long> get(Subscription passiveSubscription) {
-        return usage.track(() -> subscriptions.get((OriginSubscription) passiveSubscription));
+    public CompletionStage<Long> get(Subscription subscription) {
+        return usage.track(() -> subscriptions.get((OriginSubscription) subscription));
     }
 
     // ---- leader queries
 
     @Override
     public CompletionStage<QueueCounts> counts() {
-        return usage.track(() -> queryClient.send(route, new LeaderQuery.Counts(), deadlineNanos));
+        return usage.track(() -> queries.send(route, new LeaderQuery.Counts(), deadlineNanos));
     }
 
     @Override
     public CompletionStage<QueueDemand> demand(Runnable onConsumersGone) {
-        return queryClient.send(route, new LeaderQuery.Demand(onConsumersGone), deadlineNanos);
+        return queries.send(route, new LeaderQuery.Demand(onConsumersGone), deadlineNanos);
     }
 
     @Override
     public CompletionStage<Long> purge() {
-        return queryClient.send(route, new LeaderQuery.Purge(), deadlineNanos);
+        return queries.send(route, new LeaderQuery.Purge(), deadlineNanos);
     }
 
     @Override
     public CompletionStage<@Nullable QueueStatistics> statistics() {
-        return queryClient
-                .send(route, new LeaderQuery.Statistics(), STATISTICS_TIMEOUT_NANOS)
-                .handle((statistics, failure) -> failure == null ? statistics : null);
+        return queries.send(route, new LeaderQuery.Statistics(), STATISTICS_TIMEOUT_NANOS)
+                .handle((stats, failure) -> failure == null ? stats : null);
     }
 }

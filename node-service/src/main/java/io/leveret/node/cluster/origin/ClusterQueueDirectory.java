@@ -49,22 +49,21 @@ public final class ClusterQueueDirectory implements QueueDirectory {
 
     private final OriginContext context;
     private final RemoteQueueService remoteService;
-    private final LeaderQueryClient queryClient;
+    private final LeaderQueryClient queries;
     private final ConcurrentHashMap<QueueName, ClusterQueue> queues = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, ClusterQueue> byIncarnation = new ConcurrentHashMap<>();
 
-    public ClusterQueueDirectory(Dependencies dependencies) {
-        MetadataStore store = dependencies.store();
-        PeerTransport transport = dependencies.transport();
-        this.context = new OriginContext(
-                store, dependencies.replicas(), transport, dependencies.clock(), dependencies.publishDeadlineNanos());
+    public ClusterQueueDirectory(Dependencies deps) {
+        MetadataStore store = deps.store();
+        PeerTransport transport = deps.transport();
+        this.context = new OriginContext(store, deps.replicas(), transport, deps.clock(), deps.publishDeadlineNanos());
         this.remoteService = new RemoteQueueService(context, this::dispatchToLocalOrigin);
-        this.queryClient = new LeaderQueryClient(context, dependencies.executor(), this::usage);
+        this.queries = new LeaderQueryClient(context, deps.executor(), this::usage);
         transport.addListener(new LinkListener());
         transport.register(PeerServiceId.QUEUE_CLIENTS, remoteService);
         transport.addListener(remoteService);
-        dependencies.replicas().setOriginSink(this::dispatchToOrigin);
-        dependencies.replicas().setUsageSource(queryClient.usageQueries());
+        deps.replicas().setOriginSink(this::dispatchToOrigin);
+        deps.replicas().setUsageSource(queries.usageQueries());
         store.addEarlyListener(this::addNewQueues);
         store.addListener(this::onMetadataChanged);
         ClusterImage image = store.cluster();
@@ -107,8 +106,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         }
         // The leader may apply the metadata later than this thread, so a get could overtake a publish that is waiting
         // for it.
-        return queryClient
-                .send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
+        return queries.send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
     }
 
@@ -186,7 +184,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         ClusterQueue created = byIncarnation.computeIfAbsent(
                 placement.incarnation(),
                 key -> new ClusterQueue(
-                        new QueueRoute(placement, isDurable, context.self()), context, remoteService, queryClient));
+                        new QueueRoute(placement, isDurable, context.self()), context, remoteService, queries));
         ClusterQueue replaced = queues.put(placement.queue(), created);
         if (replaced != null && replaced != created) {
             replaced.onDeleted();
@@ -203,23 +201,22 @@ public final class ClusterQueueDirectory implements QueueDirectory {
     }
 
     /** Routes a local leader's response to a channel on any node. Called on the queue's executor. */
-    private void dispatchToOrigin(long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+    private void dispatchToOrigin(long incarnation, SerialExecutor caller, OriginMessage.ToOrigin message) {
         NodeName node = context.nodeName(message.channel().node());
         if (node == null) {
             return;
         }
         if (!node.equals(context.self())) {
-            remoteService.sendToOrigin(node, incarnation, callerExecutor, message);
+            remoteService.sendToOrigin(node, incarnation, caller, message);
         } else if (message.channel().boot() == context.boot()) {
-            dispatchToLocalOrigin(incarnation, callerExecutor, message);
+            dispatchToLocalOrigin(incarnation, caller, message);
         }
     }
 
-    private void dispatchToLocalOrigin(
-            long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+    private void dispatchToLocalOrigin(long incarnation, SerialExecutor caller, OriginMessage.ToOrigin message) {
         ClusterQueue queue = byIncarnation.get(incarnation);
         if (queue != null) {
-            queue.dispatchToOrigin(callerExecutor, message);
+            queue.dispatchToOrigin(caller, message);
         }
     }
 

@@ -44,8 +44,8 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private final LocalReplies localReplies;
     private final ClusterQueueDirectory directory;
     private final PeerTransport transport;
-    private final PeerRequests peerRequests;
-    private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pendingReplies = new ConcurrentHashMap<>();
+    private final PeerRequests requests;
+    private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pending = new ConcurrentHashMap<>();
 
     /**
      * Creates an instance and registers it with the transport.
@@ -53,19 +53,19 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
      * @param executor runs the requests to other nodes
      */
     public static ClusterReplies register(
-            ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness randomness) {
-        ClusterReplies replies = new ClusterReplies(directory, transport, executor, randomness);
+            ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness random) {
+        ClusterReplies replies = new ClusterReplies(directory, transport, executor, random);
         transport.register(PeerServiceId.REPLIES, replies);
         transport.addListener(replies);
         return replies;
     }
 
     private ClusterReplies(
-            ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness randomness) {
+            ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness random) {
         this.directory = directory;
         this.transport = transport;
-        this.localReplies = new LocalReplies(randomness, directory::localNodeNumber);
-        this.peerRequests = PeerRequests.register(
+        this.localReplies = new LocalReplies(random, directory::localNodeNumber);
+        this.requests = PeerRequests.register(
                 transport,
                 PeerServiceId.REPLY_CHANNELS,
                 executor,
@@ -105,10 +105,10 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         }
         Route route = new Route(link, publisher.executor());
         PendingReply reply = new PendingReply(publisher, number, to, message);
-        if (link.isWritable(TrafficClass.CLIENT) && !pendingReplies.containsKey(route)) {
+        if (link.isWritable(TrafficClass.CLIENT) && !pending.containsKey(route)) {
             send(route, reply);
         } else {
-            pendingReplies.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
+            pending.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
             // The link may have regained credit, or closed, before the reply was queued.
             drain(route);
         }
@@ -129,7 +129,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
 
     /** Sends as many pending replies as the link has credit for. Called on the route's executor. */
     private void drain(Route route) {
-        ArrayDeque<PendingReply> queue = pendingReplies.get(route);
+        ArrayDeque<PendingReply> queue = pending.get(route);
         if (queue == null) {
             return;
         }
@@ -143,11 +143,11 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
                 return;
             }
         }
-        pendingReplies.remove(route);
+        pending.remove(route);
     }
 
     private void drainAll(PeerLink link) {
-        pendingReplies.keySet().stream()
+        pending.keySet().stream()
                 .filter(route -> route.link().equals(link))
                 .forEach(route -> route.executor().execute(() -> drain(route)));
     }
@@ -192,8 +192,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         @Nullable NodeName node = directory.nameOf(address.node());
         return node == null
                 ? CompletableFuture.completedFuture(false)
-                : peerRequests
-                        .request(node, RemoteFrame.replyChannelQuery(address), QUERY_TIMEOUT_NANOS)
+                : requests.request(node, RemoteFrame.replyChannelQuery(address), QUERY_TIMEOUT_NANOS)
                         .thenApply(response -> response instanceof PeerResponse.Success success
                                 && success.payload().get() == 1);
     }

@@ -160,11 +160,11 @@ sealed interface LeaderQuery<T> {
         @Override
         public ByteBuffer encodeResponse(QueueStatistics response) {
             int size = LONG_FIELD_COUNT * 8 + 4;
-            for (ConsumerStatistics statistics : response.consumers()) {
+            for (ConsumerStatistics consumer : response.consumers()) {
                 size += 12
                         + 3
-                                * (statistics.consumerId().length()
-                                        + statistics.consumerTag().length());
+                                * (consumer.consumerId().length()
+                                        + consumer.consumerTag().length());
             }
             ByteBuffer out = ByteBuffer.allocate(size);
             out.putLong(response.ready()).putLong(response.unacked());
@@ -176,17 +176,16 @@ sealed interface LeaderQuery<T> {
             out.putLong(response.published()).putLong(response.delivered()).putLong(response.deliveredNoAck());
             out.putLong(response.gets()).putLong(response.getsNoAck());
             out.putLong(response.acked()).putLong(response.redelivered()).putLong(response.idleSinceMillis());
-            Long headTimestamp = response.headTimestamp();
-            out.putLong(headTimestamp == null ? NO_TIMESTAMP : headTimestamp)
-                    .putLong(response.consumersKeepUp() ? 1 : 0);
+            Long timestamp = response.headTimestamp();
+            out.putLong(timestamp == null ? NO_TIMESTAMP : timestamp).putLong(response.consumersKeepUp() ? 1 : 0);
             out.putInt(response.consumers().size());
-            for (ConsumerStatistics statistics : response.consumers()) {
-                text(out, statistics.consumerId());
-                text(out, statistics.consumerTag());
-                out.put((byte) ((statistics.isNoAck() ? 1 : 0)
-                        | (statistics.isExclusive() ? 2 : 0)
-                        | (statistics.isActive() ? 4 : 0)));
-                out.putInt(statistics.prefetch());
+            for (ConsumerStatistics consumer : response.consumers()) {
+                writeString(out, consumer.consumerId());
+                writeString(out, consumer.consumerTag());
+                out.put((byte) ((consumer.isNoAck() ? 1 : 0)
+                        | (consumer.isExclusive() ? 2 : 0)
+                        | (consumer.isActive() ? 4 : 0)));
+                out.putInt(consumer.prefetch());
             }
             return out.flip();
         }
@@ -200,8 +199,8 @@ sealed interface LeaderQuery<T> {
             int count = in.getInt();
             List<ConsumerStatistics> consumers = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                String id = RemoteFrame.text(in);
-                String tag = RemoteFrame.text(in);
+                String id = RemoteFrame.readString(in);
+                String tag = RemoteFrame.readString(in);
                 int flags = in.get();
                 consumers.add(new ConsumerStatistics(
                         id, tag, (flags & 1) != 0, (flags & 2) != 0, in.getInt(), (flags & 4) != 0));
@@ -229,7 +228,7 @@ sealed interface LeaderQuery<T> {
                     consumers);
         }
 
-        private static void text(ByteBuffer out, String text) {
+        private static void writeString(ByteBuffer out, String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
             out.putShort((short) bytes.length).put(bytes);
         }

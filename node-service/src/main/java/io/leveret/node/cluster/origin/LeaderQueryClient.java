@@ -52,9 +52,9 @@ final class LeaderQueryClient {
 
     /** Sends a query, which fails with {@link QueueUnavailableException} on timeout. Thread-safe. */
     <T> CompletionStage<T> send(QueueRoute route, LeaderQuery<T> query, long timeoutNanos) {
-        RetryingQuery<T> retryingQuery = new RetryingQuery<>(route, query, context.clock.nanoTime() + timeoutNanos);
-        executor.run(retryingQuery::attempt);
-        return retryingQuery.result;
+        RetryingQuery<T> task = new RetryingQuery<>(route, query, context.clock.nanoTime() + timeoutNanos);
+        executor.run(task::attempt);
+        return task.result;
     }
 
     /** Retries one query until it completes. */
@@ -72,27 +72,26 @@ final class LeaderQueryClient {
         }
 
         private void attempt() {
-            LeaderAndEpoch currentLeader = route.leader();
+            LeaderAndEpoch leader = route.leader();
             long remainingNanos = deadline - context.clock.nanoTime();
-            if (route.isDeleted() || currentLeader.isLost() || remainingNanos <= 0) {
+            if (route.isDeleted() || leader.isLost() || remainingNanos <= 0) {
                 result.completeExceptionally(route.unavailableError());
-            } else if (currentLeader.node() == null) {
+            } else if (leader.node() == null) {
                 scheduleRetry();
-            } else if (currentLeader.node().equals(context.self())) {
-                executeLocally(route.incarnation(), currentLeader.epoch(), query)
-                        .whenComplete((response, failure) -> {
-                            if (failure == null) {
-                                result.complete(response);
-                            } else {
-                                onRefused(String.valueOf(failure.getMessage()));
-                            }
-                        });
+            } else if (leader.node().equals(context.self())) {
+                executeLocally(route.incarnation(), leader.epoch(), query).whenComplete((response, failure) -> {
+                    if (failure == null) {
+                        result.complete(response);
+                    } else {
+                        onRefused(String.valueOf(failure.getMessage()));
+                    }
+                });
             } else {
                 // A purge may be queued behind publishes, and a retry would report the wrong count.
                 boolean isPurge = query instanceof LeaderQuery.Purge;
                 sendRemote(
-                        currentLeader.node(),
-                        currentLeader.epoch(),
+                        leader.node(),
+                        leader.epoch(),
                         isPurge ? remainingNanos : Math.min(remainingNanos, RESPONSE_TIMEOUT_NANOS));
             }
         }
@@ -135,9 +134,9 @@ final class LeaderQueryClient {
         }
         Runnable respond = () -> {
             @Nullable Leadership leadership = replica.leadership(epoch);
-            @Nullable String outOfServiceReason = replica.unavailableReason();
-            if (outOfServiceReason != null) {
-                response.completeExceptionally(new QueueUnavailableException(outOfServiceReason));
+            @Nullable String reason = replica.unavailableReason();
+            if (reason != null) {
+                response.completeExceptionally(new QueueUnavailableException(reason));
             } else if (leadership == null) {
                 response.completeExceptionally(new QueueUnavailableException(NOT_LEADER));
             } else if (leadership.isDeletionPending() && query.countsAsUse()) {

@@ -57,7 +57,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private final Owner owner;
     private final Subscriber subscriber;
     private final SubscriptionOptions options;
-    private final long sequenceNumber;
+    private final long sequence;
     private final boolean cancelOnFailover;
     private final CompletableFuture<Subscription> openFuture = new CompletableFuture<>();
     private final ArrayDeque<QueuedGet> pendingGets = new ArrayDeque<>();
@@ -85,21 +85,21 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private long lastNumberWithId;
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
-    /** @param sequenceNumber sequence number among this node's subscriptions to the queue, starting at 1 */
+    /** @param sequence sequence number among this node's subscriptions to the queue, starting at 1 */
     OriginSubscription(
-            QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequenceNumber) {
+            QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequence) {
         this.owner = owner;
-        this.sequenceNumber = sequenceNumber;
+        this.sequence = sequence;
         this.route = route;
         this.subscriber = subscriber;
         this.options = options;
         this.isConsumer = !options.isPassive();
-        Object cancelArgument = options.arguments().get("x-cancel-on-ha-failover");
-        this.cancelOnFailover = Boolean.TRUE.equals(cancelArgument);
+        Object argument = options.arguments().get("x-cancel-on-ha-failover");
+        this.cancelOnFailover = Boolean.TRUE.equals(argument);
     }
 
-    long sequenceNumber() {
-        return sequenceNumber;
+    long sequence() {
+        return sequence;
     }
 
     Subscriber subscriber() {
@@ -311,8 +311,8 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     @Override
-    public void onMessageId(LeaderSession from, long number, long epoch, long index) {
-        if (from != session) {
+    public void onMessageId(LeaderSession source, long number, long epoch, long index) {
+        if (source != session) {
             return;
         }
         if (number == 0) {

@@ -34,9 +34,9 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     private final LocalUsage usage;
     /** Reconnected to each new leader in creation order, because the first may be the single active consumer. */
     private final Set<OriginSubscription> subscriptions =
-            new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::sequenceNumber));
+            new ConcurrentSkipListSet<>(Comparator.comparingLong(OriginSubscription::sequence));
 
-    private final AtomicLong sequenceCounter = new AtomicLong();
+    private final AtomicLong lastSequence = new AtomicLong();
 
     OriginSubscriptions(QueueRoute route, OriginContext context, RemoteQueueService remoteService, LocalUsage usage) {
         this.route = route;
@@ -46,26 +46,25 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options) {
-        OriginSubscription subscription =
-                new OriginSubscription(route, this, subscriber, options, sequenceCounter.incrementAndGet());
+        OriginSubscription sub =
+                new OriginSubscription(route, this, subscriber, options, lastSequence.incrementAndGet());
         if (!options.isPassive()) {
             usage.addConsumer();
         }
-        subscriptions.add(subscription);
+        subscriptions.add(sub);
         subscriber.executor().run(() -> {
-            connect(subscription);
-            if (!subscription.openFuture().isDone()) {
-                Cancellable deadline =
-                        subscriber.executor().schedule(() -> expire(subscription), context.publishDeadlineNanos);
-                subscription.openFuture().whenComplete((opened, failure) -> deadline.cancel());
+            connect(sub);
+            if (!sub.openFuture().isDone()) {
+                Cancellable deadline = subscriber.executor().schedule(() -> expire(sub), context.publishDeadlineNanos);
+                sub.openFuture().whenComplete((opened, failure) -> deadline.cancel());
             }
         });
-        return subscription.openFuture();
+        return sub.openFuture();
     }
 
-    private void expire(OriginSubscription subscription) {
-        if (!subscription.openFuture().isDone()) {
-            subscription.failPending(route.unavailableError());
+    private void expire(OriginSubscription sub) {
+        if (!sub.openFuture().isDone()) {
+            sub.failPending(route.unavailableError());
         }
     }
 
@@ -74,48 +73,42 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     void connect() {
-        subscriptions.forEach(
-                subscription -> subscription.subscriber().executor().execute(() -> connect(subscription)));
+        subscriptions.forEach(sub -> sub.subscriber().executor().execute(() -> connect(sub)));
     }
 
     void onQueueDeleted() {
-        subscriptions.forEach(
-                subscription -> subscription.subscriber().executor().execute(subscription::onQueueDeleted));
+        subscriptions.forEach(sub -> sub.subscriber().executor().execute(sub::onQueueDeleted));
     }
 
     /** Called when the only node that could lead the queue has gone down. */
     void onQueueLost() {
-        subscriptions.forEach(subscription -> subscription
-                .subscriber()
-                .executor()
-                .execute(() -> {
-                    if (route.leader().isLost()) {
-                        subscription.onQueueLost();
-                    }
-                }));
+        subscriptions.forEach(sub -> sub.subscriber().executor().execute(() -> {
+            if (route.leader().isLost()) {
+                sub.onQueueLost();
+            }
+        }));
     }
 
-    private void connect(OriginSubscription subscription) {
+    private void connect(OriginSubscription sub) {
         LeaderAndEpoch leader = route.leader();
         if (route.isDeleted()) {
-            subscription.onQueueDeleted();
-        } else if (subscription.isEnded()) {
+            sub.onQueueDeleted();
+        } else if (sub.isEnded()) {
             return;
         } else if (leader.node() == null) {
-            subscription.disconnect();
+            sub.disconnect();
             if (leader.isLost()) {
-                subscription.failPending(route.unavailableError());
+                sub.failPending(route.unavailableError());
             }
-        } else if (subscription.needsSession(leader.epoch())
-                && mustWaitForFirstConsumer(subscription, leader.epoch())) {
-            subscription.disconnect();
-            retry(subscription);
+        } else if (sub.needsSession(leader.epoch()) && awaitsFirstConsumer(sub, leader.epoch())) {
+            sub.disconnect();
+            retry(sub);
         } else if (leader.node().equals(context.self())) {
-            connectLocal(subscription, leader.epoch());
+            connectLocal(sub, leader.epoch());
         } else {
             PeerLink link = context.transport.link(leader.node());
-            if (link != null && subscription.needsSession(leader.epoch())) {
-                connectRemote(subscription, link, leader.epoch());
+            if (link != null && sub.needsSession(leader.epoch())) {
+                connectRemote(sub, link, leader.epoch());
             }
         }
     }
@@ -124,61 +117,60 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
      * Whether the subscription must wait until this node's first consumer has resubscribed. A new leader may refuse one
      * subscription and accept the next a moment later, which would change the single active consumer.
      */
-    private boolean mustWaitForFirstConsumer(OriginSubscription subscription, long epoch) {
+    private boolean awaitsFirstConsumer(OriginSubscription sub, long epoch) {
         QueueDefinition definition = context.store.image().queue(route.name());
         return definition != null
                 && Boolean.TRUE.equals(definition.arguments().get("x-single-active-consumer"))
                 && subscriptions.stream()
                         .filter(OriginSubscription::isConsumer)
                         .findFirst()
-                        .filter(first -> first != subscription && first.isResubscribing(epoch))
+                        .filter(first -> first != sub && first.isResubscribing(epoch))
                         .isPresent();
     }
 
-    private void connectLocal(OriginSubscription subscription, long epoch) {
+    private void connectLocal(OriginSubscription sub, long epoch) {
         LocalReplica replica = context.replicas.replica(route.incarnation());
         if (replica == null) {
-            subscription.subscriber().executor().schedule(() -> connect(subscription), REPLICA_POLL_NANOS);
-        } else if (subscription.needsSession(epoch)) {
-            subscription.connect(epoch, new LocalLeaderSession(replica, epoch, subscription));
+            sub.subscriber().executor().schedule(() -> connect(sub), REPLICA_POLL_NANOS);
+        } else if (sub.needsSession(epoch)) {
+            sub.connect(epoch, new LocalLeaderSession(replica, epoch, sub));
         }
     }
 
-    private void connectRemote(OriginSubscription subscription, PeerLink link, long epoch) {
-        RemoteLeaderSession session = remoteService.createSession(link, route.incarnation(), epoch, subscription);
-        subscription.connect(epoch, session);
+    private void connectRemote(OriginSubscription sub, PeerLink link, long epoch) {
+        RemoteLeaderSession session = remoteService.createSession(link, route.incarnation(), epoch, sub);
+        sub.connect(epoch, session);
         if (!link.isOpen()) {
             remoteService.removeSession(session);
-            subscription.onDisconnected(session);
+            sub.onDisconnected(session);
         }
     }
 
-    CompletionStage<Long> get(OriginSubscription subscription) {
+    CompletionStage<Long> get(OriginSubscription sub) {
         CompletableFuture<Long> result = new CompletableFuture<>();
-        subscription.subscriber().executor().run(() -> {
+        sub.subscriber().executor().run(() -> {
             if (route.leader().isLost()) {
                 result.completeExceptionally(route.unavailableError());
                 return;
             }
-            boolean isSent = subscription.get(result);
+            boolean isSent = sub.get(result);
             if (!isSent) {
-                awaitLeader(subscription);
+                awaitLeader(sub);
             }
         });
         return result;
     }
 
     @Override
-    public void awaitLeader(OriginSubscription subscription) {
-        subscription
-                .subscriber()
+    public void awaitLeader(OriginSubscription sub) {
+        sub.subscriber()
                 .executor()
-                .schedule(() -> subscription.failPending(route.unavailableError()), context.publishDeadlineNanos);
+                .schedule(() -> sub.failPending(route.unavailableError()), context.publishDeadlineNanos);
     }
 
     @Override
-    public void retry(OriginSubscription subscription) {
-        subscription.subscriber().executor().schedule(() -> connect(subscription), RETRY_NANOS);
+    public void retry(OriginSubscription sub) {
+        sub.subscriber().executor().schedule(() -> connect(sub), RETRY_NANOS);
     }
 
     @Override
@@ -193,7 +185,7 @@ final class OriginSubscriptions implements OriginSubscription.Owner {
     }
 
     @Override
-    public void remove(OriginSubscription subscription) {
-        subscriptions.remove(subscription);
+    public void remove(OriginSubscription sub) {
+        subscriptions.remove(sub);
     }
 }

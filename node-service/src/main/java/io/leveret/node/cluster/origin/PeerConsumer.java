@@ -35,7 +35,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private final boolean needsMessageIds;
     private @Nullable LeaderSubscription subscription;
     private boolean isPaused;
-    private boolean isWaitingForCredit;
+    private boolean isWaiting;
     private boolean isWaitingAsSparse;
     /** Whether this consumer has sent nothing since its turn started, and so may use the scheduler's overdraft. */
     private boolean mayOverdraw;
@@ -50,7 +50,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             PeerLink link,
             LinkScheduler scheduler,
             long sessionId,
-            RemoteFrame.SubscribeRequest subscribeRequest) {
+            RemoteFrame.SubscribeRequest request) {
         this.replica = replica;
         this.epoch = epoch;
         this.link = link;
@@ -58,8 +58,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         this.ticket = scheduler.newTicket();
         this.outbox = link.outbox(replica.executor());
         this.sessionId = sessionId;
-        this.options = subscribeRequest.options();
-        this.needsMessageIds = subscribeRequest.needsMessageIds();
+        this.options = request.options();
+        this.needsMessageIds = request.needsMessageIds();
     }
 
     /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
@@ -156,7 +156,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             sentBytes = 0;
             ticket = scheduler.newTicket();
         }
-        isWaitingForCredit = true;
+        isWaiting = true;
         isWaitingAsSparse = isSparse;
         scheduler.enqueue(this, isSparse, ticket);
     }
@@ -175,7 +175,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void onTurn() {
-        isWaitingForCredit = false;
+        isWaiting = false;
         if (subscription == null || isPaused) {
             return;
         }
@@ -224,12 +224,10 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      */
     @Override
     public boolean isWritable() {
-        if (!isWaitingForCredit
-                && !(mayOverdraw && scheduler.hasOverdraft())
-                && !link.isWritable(TrafficClass.CLIENT)) {
+        if (!isWaiting && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT)) {
             waitForCredit(isSparse());
         }
-        return !isWaitingForCredit;
+        return !isWaiting;
     }
 
     @Override

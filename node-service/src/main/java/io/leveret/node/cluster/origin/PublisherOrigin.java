@@ -162,18 +162,18 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
         }
     }
 
-    void connectLocal(LocalReplica leaderReplica, int localNodeNumber, long epoch) {
+    void connectLocal(LocalReplica leaderReplica, int localNode, long epoch) {
         replica = leaderReplica;
         outbox = null;
         backoffNanos = INITIAL_BACKOFF_NANOS;
-        core.updateLeader(localNodeNumber, epoch, 0);
+        core.updateLeader(localNode, epoch, 0);
     }
 
-    void connectRemote(PeerLink link, int leaderNodeNumber, long epoch) {
+    void connectRemote(PeerLink link, int leaderNode, long epoch) {
         replica = null;
         outbox = link.outbox(executor);
         backoffNanos = INITIAL_BACKOFF_NANOS;
-        core.updateLeader(leaderNodeNumber, epoch, link.number());
+        core.updateLeader(leaderNode, epoch, link.number());
     }
 
     /** Disconnects from the leader. Publishes are retained until a leader is reachable. */
@@ -242,26 +242,25 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     @Override
     public void send(int leader, OriginMessage.ToLeader message) {
-        PeerOutbox currentOutbox = outbox;
-        LocalReplica localReplica = replica;
-        if (localReplica != null) {
-            SerialExecutor leaderExecutor = localReplica.executor();
+        PeerOutbox out = outbox;
+        LocalReplica local = replica;
+        if (local != null) {
+            SerialExecutor leaderExecutor = local.executor();
             if (executor.loop() == leaderExecutor.loop()) {
-                leaderExecutor.run(() -> localReplica.onOriginMessage(message));
+                leaderExecutor.run(() -> local.onOriginMessage(message));
             } else {
-                executor.handOver(leaderExecutor, () -> localReplica.onOriginMessage(message));
+                executor.handOver(leaderExecutor, () -> local.onOriginMessage(message));
             }
-        } else if (currentOutbox != null) {
+        } else if (out != null) {
             ByteBuffer frame = RemoteFrame.withoutPayload(RemoteFrame.TO_LEADER, incarnation);
             ByteBuffer head = OriginMessageCodec.encodeHead(message);
             if (message instanceof OriginMessage.Publish publish) {
                 ByteBuffer header = ByteBuffer.wrap(publish.message().header());
                 byte[] body = publish.message().body();
                 if (context.replicas.mayShareBody(publish.message())) {
-                    currentOutbox.sendShared(
-                            TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
+                    out.sendShared(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, body, frame, head, header);
                 } else {
-                    currentOutbox.send(
+                    out.send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             frame,
@@ -270,7 +269,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
                             ByteBuffer.wrap(body));
                 }
             } else {
-                currentOutbox.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
+                out.send(TrafficClass.CLIENT, PeerServiceId.QUEUE_CLIENTS, frame, head);
             }
         }
     }

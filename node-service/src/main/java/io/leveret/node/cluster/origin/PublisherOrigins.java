@@ -36,7 +36,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     void publish(Publisher publisher, long number, Message message) {
-        PublisherOrigin origin = getOrOpenOrigin(publisher);
+        PublisherOrigin origin = getOrOpen(publisher);
         if (route.leader().isLost() && publisher.deadLetterSource() == null) {
             publisher.onPublishResult(number, false);
         } else {
@@ -45,11 +45,11 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
     }
 
     void republish(Publisher publisher, long number, Message message) {
-        getOrOpenOrigin(publisher).publish(number, message, true);
+        getOrOpen(publisher).publish(number, message, true);
     }
 
     void settle(Publisher publisher, long number, IdRangeSet ids) {
-        PublisherOrigin origin = getOrOpenOrigin(publisher);
+        PublisherOrigin origin = getOrOpen(publisher);
         if (route.leader().isLost()) {
             publisher.onPublishResult(number, false);
         } else {
@@ -71,7 +71,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    private PublisherOrigin getOrOpenOrigin(Publisher publisher) {
+    private PublisherOrigin getOrOpen(Publisher publisher) {
         PublisherOrigin origin = byPublisher.get(publisher);
         return origin == null ? open(publisher) : origin;
     }
@@ -150,8 +150,8 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    /** Routes a leader's response to the origin of a local channel. @param callerExecutor the calling executor */
-    void onLeaderMessage(SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+    /** Routes a leader's response to the origin of a local channel. @param caller the calling executor */
+    void onLeaderMessage(SerialExecutor caller, OriginMessage.ToOrigin message) {
         if (isLeaderUnresponsive && message instanceof OriginMessage.PublishResult) {
             isLeaderUnresponsive = false;
         }
@@ -159,10 +159,10 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         if (origin == null) {
             return;
         }
-        if (callerExecutor.loop() == origin.executor().loop()) {
+        if (caller.loop() == origin.executor().loop()) {
             origin.executor().run(() -> origin.onLeaderMessage(message));
         } else {
-            callerExecutor.handOver(origin.executor(), () -> origin.onLeaderMessage(message));
+            caller.handOver(origin.executor(), () -> origin.onLeaderMessage(message));
         }
     }
 }

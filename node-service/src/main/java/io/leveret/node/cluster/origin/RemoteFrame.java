@@ -54,15 +54,15 @@ final class RemoteFrame {
     private RemoteFrame() {}
 
     static ByteBuffer withoutPayload(byte type, long sessionId) {
-        return allocateFrame(type, sessionId, 0).flip();
+        return allocate(type, sessionId, 0).flip();
     }
 
     static ByteBuffer withNumber(byte type, long sessionId, long number) {
-        return allocateFrame(type, sessionId, 8).putLong(number).flip();
+        return allocate(type, sessionId, 8).putLong(number).flip();
     }
 
     static ByteBuffer settle(long sessionId, long from, long to, Settlement settlement) {
-        return allocateFrame(SETTLE, sessionId, 17)
+        return allocate(SETTLE, sessionId, 17)
                 .putLong(from)
                 .putLong(to)
                 .put((byte) settlement.ordinal())
@@ -74,9 +74,7 @@ final class RemoteFrame {
     }
 
     static ByteBuffer cancelled(long sessionId, CancelReason reason) {
-        return allocateFrame(CANCELLED, sessionId, 1)
-                .put((byte) reason.ordinal())
-                .flip();
+        return allocate(CANCELLED, sessionId, 1).put((byte) reason.ordinal()).flip();
     }
 
     static CancelReason readCancelReason(ByteBuffer in) {
@@ -92,11 +90,11 @@ final class RemoteFrame {
 
     static ByteBuffer refused(long sessionId, String reason) {
         byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-        return text(allocateFrame(REFUSED, sessionId, 4 + text.length), text).flip();
+        return writeString(allocate(REFUSED, sessionId, 4 + text.length), text).flip();
     }
 
     static ByteBuffer getResult(long sessionId, long requestId, long remaining) {
-        return allocateFrame(GET_RESULT, sessionId, 16)
+        return allocate(GET_RESULT, sessionId, 16)
                 .putLong(requestId)
                 .putLong(remaining)
                 .flip();
@@ -110,14 +108,14 @@ final class RemoteFrame {
             long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
         byte[] tag = options.consumerTag().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = allocateFrame(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length);
+        ByteBuffer out = allocate(SUBSCRIBE, sessionId, 16 + 1 + 4 + 4 + 8 + id.length + tag.length);
         out.putLong(incarnation).putLong(epoch);
         out.put((byte) ((options.isNoAck() ? 1 : 0)
                 | (options.isExclusive() ? 2 : 0)
                 | (options.isPassive() ? 4 : 0)
                 | (needsMessageIds ? NEEDS_MESSAGE_IDS : 0)));
         out.putInt(options.prefetch()).putInt(priority(options.arguments()));
-        return text(text(out, id), tag).flip();
+        return writeString(writeString(out, id), tag).flip();
     }
 
     private static int priority(Map<String, Object> arguments) {
@@ -136,8 +134,8 @@ final class RemoteFrame {
         int flags = in.get();
         int prefetch = in.getInt();
         int priority = in.getInt();
-        String id = text(in);
-        String tag = text(in);
+        String id = readString(in);
+        String tag = readString(in);
         Map<String, Object> arguments = priority == 0 ? Map.of() : Map.of("x-priority", priority);
         SubscriptionOptions options = new SubscriptionOptions(
                 id, tag, (flags & 1) != 0, (flags & 2) != 0, prefetch, (flags & 4) != 0, arguments);
@@ -145,7 +143,7 @@ final class RemoteFrame {
     }
 
     static ByteBuffer messageId(long sessionId, long number, long epoch, long index) {
-        return allocateFrame(MESSAGE_ID, sessionId, 24)
+        return allocate(MESSAGE_ID, sessionId, 24)
                 .putLong(number)
                 .putLong(epoch)
                 .putLong(index)
@@ -154,7 +152,7 @@ final class RemoteFrame {
 
     /** Encodes the head of a delivery frame. The message's properties and body follow in two separate buffers. */
     static ByteBuffer deliverHead(long sessionId, long number, Message message, boolean isRedelivered) {
-        ByteBuffer out = allocateFrame(DELIVER, sessionId, 8 + maxMessageHeadBytes(message));
+        ByteBuffer out = allocate(DELIVER, sessionId, 8 + maxMessageHeadBytes(message));
         return putMessageHead(out.putLong(number), message, isRedelivered).flip();
     }
 
@@ -162,21 +160,21 @@ final class RemoteFrame {
     static ByteBuffer replyHead(ReplyAddress to, Message message) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
         ByteBuffer out = ByteBuffer.allocate(8 + 2 + key.length + maxMessageHeadBytes(message));
-        return putMessageHead(text(out.putLong(to.number()), key), message, false)
+        return putMessageHead(writeString(out.putLong(to.number()), key), message, false)
                 .flip();
     }
 
     /** Encodes a query for whether a channel is still open for replies: {@code number i64, key: text}. */
     static ByteBuffer replyChannelQuery(ReplyAddress to) {
         byte[] key = to.key().getBytes(StandardCharsets.UTF_8);
-        return text(ByteBuffer.allocate(8 + 2 + key.length).putLong(to.number()), key)
+        return writeString(ByteBuffer.allocate(8 + 2 + key.length).putLong(to.number()), key)
                 .flip();
     }
 
     /** Reads the address at the start of a reply or a reply channel query. */
     static ReplyAddress readReplyAddress(int node, ByteBuffer in) {
         long number = in.getLong();
-        return new ReplyAddress(node, number, text(in));
+        return new ReplyAddress(node, number, readString(in));
     }
 
     private static int maxMessageHeadBytes(Message message) {
@@ -185,8 +183,8 @@ final class RemoteFrame {
 
     private static ByteBuffer putMessageHead(ByteBuffer out, Message message, boolean isFlagged) {
         out.put((byte) ((message.isPersistent() ? IS_PERSISTENT : 0) | (isFlagged ? IS_FLAGGED : 0)));
-        text(out, message.exchange().getBytes(StandardCharsets.UTF_8));
-        text(out, message.routingKey().getBytes(StandardCharsets.UTF_8));
+        writeString(out, message.exchange().getBytes(StandardCharsets.UTF_8));
+        writeString(out, message.routingKey().getBytes(StandardCharsets.UTF_8));
         return out.putInt(message.header().length);
     }
 
@@ -196,23 +194,23 @@ final class RemoteFrame {
     /** Reads the message that makes up the rest of a frame. */
     static DecodedMessage readMessage(ByteBuffer in) {
         int flags = in.get();
-        String exchange = text(in);
-        String routingKey = text(in);
+        String exchange = readString(in);
+        String routingKey = readString(in);
         byte[] header = readBytes(in, in.getInt());
         byte[] body = readBytes(in, in.remaining());
         Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
         return new DecodedMessage(message, (flags & IS_FLAGGED) != 0);
     }
 
-    static ByteBuffer allocateFrame(byte type, long sessionId, int payloadBytes) {
+    static ByteBuffer allocate(byte type, long sessionId, int payloadBytes) {
         return ByteBuffer.allocate(HEAD_BYTES + payloadBytes).put(type).putLong(sessionId);
     }
 
-    private static ByteBuffer text(ByteBuffer out, byte[] text) {
+    private static ByteBuffer writeString(ByteBuffer out, byte[] text) {
         return out.putShort((short) text.length).put(text);
     }
 
-    static String text(ByteBuffer in) {
+    static String readString(ByteBuffer in) {
         return new String(readBytes(in, in.getShort() & 0xffff), StandardCharsets.UTF_8);
     }
 

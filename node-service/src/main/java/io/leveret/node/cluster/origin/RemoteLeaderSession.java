@@ -82,8 +82,8 @@ final class RemoteLeaderSession implements LeaderSession {
     }
 
     @Override
-    public void returnUndelivered(long deliveryNumber) {
-        send(RemoteFrame.withNumber(RemoteFrame.RETURN_UNDELIVERED, sessionId, deliveryNumber));
+    public void returnUndelivered(long number) {
+        send(RemoteFrame.withNumber(RemoteFrame.RETURN_UNDELIVERED, sessionId, number));
     }
 
     @Override

@@ -30,8 +30,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     private final OriginContext context;
     private final OriginSink localOrigins;
-    private final RemotePublishDispatcher publishDispatcher = new RemotePublishDispatcher();
-    private final AtomicLong sessionIdCounter = new AtomicLong();
+    private final RemotePublishDispatcher dispatcher = new RemotePublishDispatcher();
+    private final AtomicLong lastSessionId = new AtomicLong();
     /** Sessions of local subscriptions with remote leaders. */
     private final ConcurrentHashMap<Long, RemoteLeaderSession> sessions = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
     /** Creates a subscription's session with a remote leader. Called on the subscriber's executor. */
     RemoteLeaderSession createSession(PeerLink link, long incarnation, long epoch, OriginSubscription subscription) {
         RemoteLeaderSession session = new RemoteLeaderSession(
-                link, sessionIdCounter.incrementAndGet(), incarnation, epoch, subscription, this::removeSession);
+                link, lastSessionId.incrementAndGet(), incarnation, epoch, subscription, this::removeSession);
         sessions.put(session.sessionId(), session);
         return session;
     }
@@ -70,62 +70,61 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     @Override
     public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
-        int creditBytes = in.remaining();
+        int credit = in.remaining();
         byte type = in.get();
         long session = in.getLong();
         switch (type) {
             case RemoteFrame.TO_LEADER -> {
                 if (OriginMessageCodec.decode(in) instanceof OriginMessage.ToLeader message) {
-                    onOriginMessage(link, creditBytes, session, message);
+                    onOriginMessage(link, credit, session, message);
                 }
             }
             case RemoteFrame.TO_ORIGIN -> {
                 if (OriginMessageCodec.decode(in) instanceof OriginMessage.ToOrigin message) {
                     localOrigins.sendToOrigin(session, link.executor(), message);
                 }
-                link.release(TrafficClass.CLIENT, creditBytes);
+                link.release(TrafficClass.CLIENT, credit);
             }
-            case RemoteFrame.SUBSCRIBE -> subscribe(link, creditBytes, session, in);
+            case RemoteFrame.SUBSCRIBE -> subscribe(link, credit, session, in);
             default -> {
                 if (type >= FIRST_LEADER_FRAME_TYPE) {
                     RemoteLeaderSession leaderSession = sessions.get(session);
                     Runnable task = decodeLeaderFrame(leaderSession, type, in);
                     if (type == RemoteFrame.DELIVER && leaderSession != null) {
-                        deliver(link, creditBytes, leaderSession.executor(), task);
+                        deliver(link, credit, leaderSession.executor(), task);
                     } else {
-                        runAndReleaseCredit(
-                                link, creditBytes, leaderSession == null ? null : leaderSession.executor(), task);
+                        runAndRelease(link, credit, leaderSession == null ? null : leaderSession.executor(), task);
                     }
                 } else {
-                    dispatchToConsumer(link, creditBytes, type, session, in);
+                    dispatchToConsumer(link, credit, type, session, in);
                 }
             }
         }
     }
 
     @Override
-    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int creditBytes) {
+    public void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] body, int credit) {
         byte type = in.get();
         long incarnation = in.getLong();
         if (type != RemoteFrame.TO_LEADER
                 || !(OriginMessageCodec.decode(in, body) instanceof OriginMessage.Publish publish)) {
             throw new IllegalArgumentException("unexpected shared body in frame " + type);
         }
-        onOriginMessage(link, creditBytes, incarnation, publish);
+        onOriginMessage(link, credit, incarnation, publish);
     }
 
-    private void dispatchToConsumer(PeerLink link, int creditBytes, byte type, long session, ByteBuffer in) {
+    private void dispatchToConsumer(PeerLink link, int credit, byte type, long session, ByteBuffer in) {
         ConsumerKey key = new ConsumerKey(link.number(), session);
         PeerConsumer consumer = type == RemoteFrame.CLOSE ? consumers.remove(key) : consumers.get(key);
         if (consumer == null) {
-            link.release(TrafficClass.CLIENT, creditBytes);
+            link.release(TrafficClass.CLIENT, credit);
         } else {
-            runAndReleaseCredit(link, creditBytes, consumer.executor(), consumer.decodeFrame(type, in));
+            runAndRelease(link, credit, consumer.executor(), consumer.decodeFrame(type, in));
         }
     }
 
     /** Handles a remote publisher's request to publish, or to open or close its session. */
-    private void onOriginMessage(PeerLink link, int creditBytes, long incarnation, OriginMessage.ToLeader message) {
+    private void onOriginMessage(PeerLink link, int credit, long incarnation, OriginMessage.ToLeader message) {
         LocalReplica replica = context.replicas.replica(incarnation);
         if (replica == null) {
             sendToOrigin(
@@ -133,9 +132,9 @@ final class RemoteQueueService implements PeerService, PeerListener {
                     incarnation,
                     link.executor(),
                     new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
-            link.release(TrafficClass.CLIENT, creditBytes);
+            link.release(TrafficClass.CLIENT, credit);
         } else {
-            publishDispatcher.dispatch(link, creditBytes, replica, message);
+            dispatcher.dispatch(link, credit, replica, message);
         }
     }
 
@@ -143,10 +142,10 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * Sends a leader's response to a remote channel. Called on the queue's executor. If the response is lost, the
      * channel opens a new session and receives it again.
      */
-    void sendToOrigin(NodeName node, long incarnation, SerialExecutor callerExecutor, OriginMessage.ToOrigin message) {
+    void sendToOrigin(NodeName node, long incarnation, SerialExecutor caller, OriginMessage.ToOrigin message) {
         PeerLink link = context.transport.link(node);
         if (link != null) {
-            link.outbox(callerExecutor)
+            link.outbox(caller)
                     .send(
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
@@ -155,7 +154,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    private void subscribe(PeerLink link, int creditBytes, long session, ByteBuffer in) {
+    private void subscribe(PeerLink link, int credit, long session, ByteBuffer in) {
         long incarnation = in.getLong();
         long epoch = in.getLong();
         RemoteFrame.SubscribeRequest request = RemoteFrame.readSubscribeRequest(in);
@@ -166,7 +165,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                             TrafficClass.CLIENT,
                             PeerServiceId.QUEUE_CLIENTS,
                             RemoteFrame.withoutPayload(RemoteFrame.NOT_LEADER, session));
-            link.release(TrafficClass.CLIENT, creditBytes);
+            link.release(TrafficClass.CLIENT, credit);
             return;
         }
         ConsumerKey key = new ConsumerKey(link.number(), session);
@@ -174,7 +173,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 link.number(), number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT)));
         PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request);
         consumers.put(key, consumer);
-        runAndReleaseCredit(link, creditBytes, replica.executor(), () -> {
+        runAndRelease(link, credit, replica.executor(), () -> {
             if (!link.isOpen() || !consumer.open()) {
                 consumers.remove(key);
             }
@@ -186,40 +185,39 @@ final class RemoteQueueService implements PeerService, PeerListener {
      * data that arrives before a leader is paused. A client that fills the backlog has it spooled to disk, or is
      * disconnected within seconds.
      */
-    private void deliver(PeerLink link, int creditBytes, SerialExecutor targetExecutor, Runnable task) {
-        runOn(link, targetExecutor, () -> {
-            targetExecutor.run(task);
+    private void deliver(PeerLink link, int credit, SerialExecutor target, Runnable task) {
+        runOn(link, target, () -> {
+            target.run(task);
             DeliveryMemory memory = context.replicas.deliveryMemory();
             if (memory.isBacklogFull()) {
                 memory.whenBacklogHasCapacity(
-                        () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, creditBytes)));
+                        () -> link.executor().execute(() -> link.release(TrafficClass.CLIENT, credit)));
             } else {
-                link.release(TrafficClass.CLIENT, creditBytes);
+                link.release(TrafficClass.CLIENT, credit);
             }
         });
     }
 
-    private static void runOn(PeerLink link, SerialExecutor targetExecutor, Runnable task) {
-        if (link.executor() == targetExecutor.loop()) {
+    private static void runOn(PeerLink link, SerialExecutor target, Runnable task) {
+        if (link.executor() == target.loop()) {
             task.run();
         } else {
-            link.executor().handOver(targetExecutor, task);
+            link.executor().handOver(target, task);
         }
     }
 
     /**
-     * Runs the task on the executor, then returns the frame's credit. @param targetExecutor null if there is no
+     * Runs the task on the executor, then returns the frame's credit. @param target null if there is no
      * receiver
      */
-    private static void runAndReleaseCredit(
-            PeerLink link, int creditBytes, @Nullable SerialExecutor targetExecutor, Runnable task) {
-        if (targetExecutor == null) {
-            link.release(TrafficClass.CLIENT, creditBytes);
+    private static void runAndRelease(PeerLink link, int credit, @Nullable SerialExecutor target, Runnable task) {
+        if (target == null) {
+            link.release(TrafficClass.CLIENT, credit);
             return;
         }
-        runOn(link, targetExecutor, () -> {
-            targetExecutor.run(task);
-            link.release(TrafficClass.CLIENT, creditBytes);
+        runOn(link, target, () -> {
+            target.run(task);
+            link.release(TrafficClass.CLIENT, credit);
         });
     }
 
@@ -237,7 +235,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 return () -> listener.onOpened(session);
             case RemoteFrame.REFUSED:
                 sessions.remove(session.sessionId());
-                String reason = RemoteFrame.text(in);
+                String reason = RemoteFrame.readString(in);
                 return () -> listener.onRefused(session, reason);
             case RemoteFrame.NOT_LEADER:
                 sessions.remove(session.sessionId());

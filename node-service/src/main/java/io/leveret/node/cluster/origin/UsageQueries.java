@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * restarts, its clients' usage is unknown, so that moment counts as a use of every queue.
  *
  * <p>Owned by one executor; {@link #idleNanos} and {@link #respond} are thread-safe. Bound: one round of
- * {@link #MAX_QUERIES_PER_ROUND} queries in flight, no matter how many queues expire while a node is unresponsive.
+ * {@link #MAX_ROUND_SIZE} queries in flight, no matter how many queues expire while a node is unresponsive.
  */
 final class UsageQueries implements UsageSource, MajorityListener {
     /** The request's type code, which must differ from those of {@link LeaderQuery}. */
     static final byte TYPE_CODE = 5;
 
-    private static final int MAX_QUERIES_PER_ROUND = 4096;
+    private static final int MAX_ROUND_SIZE = 4096;
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Time allowed for a responsive node of an older release to resubscribe its consumers. */
     private static final long RESUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -49,7 +49,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
     private final LongFunction<@Nullable LocalUsage> localUsage;
     private final long graceNanos;
     private final StallDetector stallDetector;
-    private final ArrayDeque<Query> pendingQueries = new ArrayDeque<>();
+    private final ArrayDeque<Query> pending = new ArrayDeque<>();
     private boolean isRoundInFlight;
     private volatile @Nullable Long lastDepartureNanos;
     /** When this node last regained its majority; null while it has none. */
@@ -107,20 +107,20 @@ final class UsageQueries implements UsageSource, MajorityListener {
     public CompletionStage<Long> idleNanos(long incarnation) {
         Query query = new Query(incarnation, new CompletableFuture<>());
         executor.execute(() -> {
-            pendingQueries.add(query);
+            pending.add(query);
             startRound();
         });
         return query.result();
     }
 
     private void startRound() {
-        if (isRoundInFlight || pendingQueries.isEmpty()) {
+        if (isRoundInFlight || pending.isEmpty()) {
             return;
         }
         isRoundInFlight = true;
         List<Query> round = new ArrayList<>();
-        while (!pendingQueries.isEmpty() && round.size() < MAX_QUERIES_PER_ROUND) {
-            round.add(pendingQueries.remove());
+        while (!pending.isEmpty() && round.size() < MAX_ROUND_SIZE) {
+            round.add(pending.remove());
         }
         ClusterImage image = store.cluster();
         boolean isSupported = new FeatureFlags(image).isEnabled(Feature.QUEUE_USAGE);

@@ -61,8 +61,8 @@ final class CreditQueues {
     /** Returns a bit mask of the classes that are full. */
     int fullMask() {
         int mask = 0;
-        for (TrafficClass each : CLASSES) {
-            mask |= isFull(each) ? 1 << each.ordinal() : 0;
+        for (TrafficClass trafficClass : CLASSES) {
+            mask |= isFull(trafficClass) ? 1 << trafficClass.ordinal() : 0;
         }
         return mask;
     }
@@ -86,15 +86,15 @@ final class CreditQueues {
      * @param writer returns the size of the shared body if it had to send that too, otherwise 0
      */
     void send(ToIntFunction<Segment> writer) {
-        for (TrafficClass each : CLASSES) {
-            int classIndex = each.ordinal();
+        for (TrafficClass trafficClass : CLASSES) {
+            int classIndex = trafficClass.ordinal();
             ArrayDeque<Segment> queue = queues[classIndex];
-            boolean maySend = each != TrafficClass.BACKFILL || queues[TrafficClass.LIVE.ordinal()].isEmpty();
-            while (maySend && !queue.isEmpty() && inFlightBytes[classIndex] < each.windowBytes) {
+            boolean maySend = trafficClass != TrafficClass.BACKFILL || queues[TrafficClass.LIVE.ordinal()].isEmpty();
+            while (maySend && !queue.isEmpty() && inFlightBytes[classIndex] < trafficClass.windowBytes) {
                 Segment segment = queue.remove();
                 waitingBytes -= retainedBytes(segment, queue.peek());
                 int bodyBytes = writer.applyAsInt(segment);
-                charge(each, bodyBytes);
+                charge(trafficClass, bodyBytes);
                 inFlightBytes[classIndex] += segment.payloadBytes() + bodyBytes;
             }
         }

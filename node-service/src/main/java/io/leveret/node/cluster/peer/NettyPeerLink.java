@@ -89,7 +89,7 @@ final class NettyPeerLink implements PeerLink {
     private final ConcurrentHashMap<SerialExecutor, NettyPeerOutbox> outboxes = new ConcurrentHashMap<>();
     private final CRC32C crc = new CRC32C();
 
-    private final CreditQueues creditQueues = new CreditQueues();
+    private final CreditQueues queues = new CreditQueues();
     private final SharedBodies sharedBodies;
     private boolean isBodyExpiryScheduled;
     private boolean hasProgressSinceTick = true;
@@ -103,7 +103,7 @@ final class NettyPeerLink implements PeerLink {
     /** Null while the link is interrupted. */
     private volatile @Nullable Connection connection;
 
-    private final RetransmitBuffer retransmitBuffer = new RetransmitBuffer();
+    private final RetransmitBuffer sentFrames = new RetransmitBuffer();
     /** Frame bytes received over all connections. The next two fields count what has not been acknowledged yet. */
     private long receivedBytes;
 
@@ -124,7 +124,7 @@ final class NettyPeerLink implements PeerLink {
 
     /** @param closeCallback called once when this link closes, on its executor and before the listeners are notified */
     NettyPeerLink(
-            AuthenticatedConnection initialConnection,
+            AuthenticatedConnection initial,
             SerialExecutor executor,
             Identity identity,
             PeerServices services,
@@ -132,15 +132,15 @@ final class NettyPeerLink implements PeerLink {
             BodyInterner interner,
             Consumer<NettyPeerLink> closeCallback) {
         this.executor = executor;
-        this.peer = initialConnection.peer();
-        this.peerBoot = initialConnection.boot();
+        this.peer = initial.peer();
+        this.peerBoot = initial.boot();
         this.identity = identity;
-        this.allocator = initialConnection.channel().alloc();
+        this.allocator = initial.channel().alloc();
         this.services = services;
         this.limits = limits;
         this.sharedBodies = new SharedBodies(HeapBudget.REPLICATION_WINDOW.bytes(), interner);
         this.closeCallback = closeCallback;
-        attach(initialConnection);
+        attach(initial);
     }
 
     /** One connection of this link. Late data from a replaced connection is ignored, because the peer resends it. */
@@ -231,12 +231,12 @@ final class NettyPeerLink implements PeerLink {
         silentTicks = 0;
         unackedBytes = 0;
         unackedFrames = 0;
-        if (!retransmitBuffer.acknowledge(peerPosition.receivedBytes())) {
+        if (!sentFrames.acknowledge(peerPosition.receivedBytes())) {
             close("protocol error: the peer acknowledged " + peerPosition.receivedBytes() + " bytes, an invalid count");
             return false;
         }
         LOG.info("link {} to {} resumed", number(), peer);
-        retransmitBuffer.resend(this::write);
+        sentFrames.resend(this::write);
         rttTracker.onProbeLost();
         probe();
         services.listeners().forEach(listener -> listener.onLinkResumed(this));
@@ -308,7 +308,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     private void sendPing(byte... payload) {
-        write(encodeControlFrame(PeerFrame.PING, ByteBuffer.wrap(payload)));
+        write(controlFrame(PeerFrame.PING, ByteBuffer.wrap(payload)));
     }
 
     private void onPing(ByteBuffer payload) {
@@ -327,7 +327,7 @@ final class NettyPeerLink implements PeerLink {
 
     @Override
     public long unacknowledgedBytes() {
-        return retransmitBuffer.unacknowledgedBytes();
+        return sentFrames.unacknowledgedBytes();
     }
 
     @Override
@@ -338,12 +338,12 @@ final class NettyPeerLink implements PeerLink {
     @Override
     public PeerOutbox outbox(SerialExecutor caller) {
         return outboxes.computeIfAbsent(
-                caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, creditQueues, this::enqueue));
+                caller.loop(), key -> new NettyPeerOutbox(this, key, allocator, queues, this::enqueue));
     }
 
     @Override
     public boolean isWritable(TrafficClass trafficClass) {
-        return isOpen && (blockedMask & 1 << trafficClass.ordinal()) == 0 && !creditQueues.isFull(trafficClass);
+        return isOpen && (blockedMask & 1 << trafficClass.ordinal()) == 0 && !queues.isFull(trafficClass);
     }
 
     long receivedBytes() {
@@ -351,14 +351,14 @@ final class NettyPeerLink implements PeerLink {
     }
 
     long waitingBytes() {
-        return creditQueues.waitingBytes();
+        return queues.waitingBytes();
     }
 
     /** Queues segments from an outbox, and writes as many as the credit allows. Called on the link's executor. */
     private void enqueue(List<Segment> segments) {
         for (Segment segment : segments) {
             if (isOpen) {
-                creditQueues.add(segment);
+                queues.add(segment);
             } else {
                 segment.bytes().release();
             }
@@ -372,25 +372,25 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         if (connection != null) {
-            creditQueues.send(this::writeSegment);
+            queues.send(this::writeSegment);
         }
-        if (creditQueues.waitingBytes() > limits.maxWaitingBytes() && DirectMemory.isScarce() && closeIfBacklogged()) {
+        if (queues.waitingBytes() > limits.maxWaitingBytes() && DirectMemory.isScarce() && closeIfBacklogged()) {
             return;
         }
-        int previousMask = blockedMask | creditQueues.takeFilledMask();
-        int currentMask = connection == null ? CreditQueues.ALL_CLASSES : creditQueues.fullMask();
+        int previousMask = blockedMask | queues.takeFilledMask();
+        int currentMask = connection == null ? CreditQueues.ALL_CLASSES : queues.fullMask();
         int unblockedMask = previousMask & ~currentMask;
         blockedMask = currentMask;
-        for (TrafficClass each : CLASSES) {
-            if ((unblockedMask & 1 << each.ordinal()) != 0) {
-                services.listeners().forEach(listener -> listener.onWritable(this, each));
+        for (TrafficClass trafficClass : CLASSES) {
+            if ((unblockedMask & 1 << trafficClass.ordinal()) != 0) {
+                services.listeners().forEach(listener -> listener.onWritable(this, trafficClass));
             }
         }
     }
 
     private boolean closeIfBacklogged() {
-        if (creditQueues.exceedsLimit(limits.maxWaitingBytes())) {
-            close("the peer is too slow: " + creditQueues.waitingBytes() + " bytes are waiting to be sent");
+        if (queues.exceedsLimit(limits.maxWaitingBytes())) {
+            close("the peer is too slow: " + queues.waitingBytes() + " bytes are waiting to be sent");
         }
         return !isOpen;
     }
@@ -398,7 +398,7 @@ final class NettyPeerLink implements PeerLink {
     private int writeSegment(Segment segment) {
         byte[] body = segment.body();
         int bodyBytes = body == null ? 0 : sharedBodies.select(body, this::writeBody);
-        write(retransmitBuffer.retain(segment.bytes()));
+        write(sentFrames.retain(segment.bytes()));
         if (body != null && !isBodyExpiryScheduled) {
             isBodyExpiryScheduled = true;
             expireBodies();
@@ -407,7 +407,7 @@ final class NettyPeerLink implements PeerLink {
     }
 
     private void writeBody(ByteBuffer... payload) {
-        write(retransmitBuffer.retain(encodeControlFrame(PeerFrame.BODY, payload)));
+        write(sentFrames.retain(controlFrame(PeerFrame.BODY, payload)));
     }
 
     private void expireBodies() {
@@ -486,7 +486,7 @@ final class NettyPeerLink implements PeerLink {
     private void sendAck() {
         unackedBytes = 0;
         unackedFrames = 0;
-        write(encodeControlFrame(
+        write(controlFrame(
                 PeerFrame.RECEIVED,
                 ByteBuffer.allocate(8).putLong(receivedBytes).flip()));
     }
@@ -494,13 +494,13 @@ final class NettyPeerLink implements PeerLink {
     private void onControlFrame(int type, ByteBuffer payload) {
         if (type == PeerFrame.CREDIT && payload.remaining() == 9) {
             hasProgressSinceTick = true;
-            if (creditQueues.release(payload.get(), payload.getLong())) {
+            if (queues.release(payload.get(), payload.getLong())) {
                 writeQueued();
             } else {
                 close("protocol error: the peer returned more credit than was in use");
             }
         } else if (type == PeerFrame.RECEIVED && payload.remaining() == 8) {
-            if (!retransmitBuffer.acknowledge(payload.getLong())) {
+            if (!sentFrames.acknowledge(payload.getLong())) {
                 close("protocol error: the peer acknowledged data that was not sent");
             }
         } else if (type == PeerFrame.BODY) {
@@ -530,14 +530,14 @@ final class NettyPeerLink implements PeerLink {
             long bytes = releasedBytes.getAndSet(i, 0);
             if (bytes > 0 && isOpen) {
                 // Sent on the reliable stream, because credit that is lost with a connection would never be recovered.
-                write(retransmitBuffer.retain(encodeControlFrame(
+                write(sentFrames.retain(controlFrame(
                         PeerFrame.CREDIT,
                         ByteBuffer.allocate(9).put((byte) i).putLong(bytes).flip())));
             }
         }
     }
 
-    private ByteBuf encodeControlFrame(int type, ByteBuffer... payload) {
+    private ByteBuf controlFrame(int type, ByteBuffer... payload) {
         ByteBuf out = allocator.buffer(PeerFrame.sizeOf(payload));
         PeerFrame.append(out, crc, PeerFrame.CONTROL, type, payload);
         return out;
@@ -554,7 +554,7 @@ final class NettyPeerLink implements PeerLink {
             return;
         }
         // A backlog that started during this tick gets one more full tick to make progress.
-        hasProgressSinceTick = creditQueues.waitingBytes() == 0;
+        hasProgressSinceTick = queues.waitingBytes() == 0;
         silentTicks = readCount() == readCountAtLastTick ? silentTicks + 1 : 0;
         readCountAtLastTick = readCount();
         probe();
@@ -573,7 +573,7 @@ final class NettyPeerLink implements PeerLink {
     public void close(String reason) {
         executor.run(() -> {
             if (isOpen) {
-                write(encodeControlFrame(PeerFrame.END, ByteBuffer.allocate(0)));
+                write(controlFrame(PeerFrame.END, ByteBuffer.allocate(0)));
                 flush();
                 closeLocally(reason);
             }
@@ -594,8 +594,8 @@ final class NettyPeerLink implements PeerLink {
         if (tickTimer != null) {
             tickTimer.cancel();
         }
-        creditQueues.clear();
-        retransmitBuffer.clear();
+        queues.clear();
+        sentFrames.clear();
         sharedBodies.clear();
         outboxes.clear();
         closeCallback.accept(this);

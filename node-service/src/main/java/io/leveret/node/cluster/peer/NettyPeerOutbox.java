@@ -23,7 +23,7 @@ final class NettyPeerOutbox implements PeerOutbox {
     private static final int MAX_BUFFERED_BYTES = 256 << 10;
 
     private final PeerLink link;
-    private final SerialExecutor callerExecutor;
+    private final SerialExecutor caller;
     private final ByteBufAllocator allocator;
     private final CreditQueues creditQueues;
     private final Consumer<List<Segment>> segmentSink;
@@ -38,13 +38,13 @@ final class NettyPeerOutbox implements PeerOutbox {
     /** @param segmentSink receives the segments of a batch, on the link's executor */
     NettyPeerOutbox(
             PeerLink link,
-            SerialExecutor callerExecutor,
+            SerialExecutor caller,
             ByteBufAllocator allocator,
             CreditQueues creditQueues,
             Consumer<List<Segment>> segmentSink) {
         this.creditQueues = creditQueues;
         this.link = link;
-        this.callerExecutor = callerExecutor;
+        this.caller = caller;
         this.allocator = allocator;
         this.segmentSink = segmentSink;
     }
@@ -61,7 +61,7 @@ final class NettyPeerOutbox implements PeerOutbox {
 
     private void append(
             TrafficClass trafficClass, PeerServiceId service, byte @Nullable [] body, ByteBuffer... buffers) {
-        callerExecutor.assertInExecutor();
+        caller.assertInExecutor();
         int size = PeerFrame.sizeOf(buffers);
         int payloadBytes = size - PeerFrame.HEADER_BYTES - PeerFrame.CLASS_AND_SERVICE_BYTES;
         if (payloadBytes > PeerTransport.MAX_PAYLOAD_BYTES) {
@@ -92,7 +92,7 @@ final class NettyPeerOutbox implements PeerOutbox {
             flushToLink();
         } else if (!isFlushScheduled) {
             isFlushScheduled = true;
-            callerExecutor.atEndOfBatch(this::onEndOfBatch);
+            caller.atEndOfBatch(this::onEndOfBatch);
         }
     }
 
@@ -113,8 +113,8 @@ final class NettyPeerOutbox implements PeerOutbox {
     }
 
     private void flushToLink() {
-        for (TrafficClass each : CLASSES) {
-            sealSegment(each);
+        for (TrafficClass trafficClass : CLASSES) {
+            sealSegment(trafficClass);
         }
         bufferedBytes = 0;
         if (sealedSegments.isEmpty()) {

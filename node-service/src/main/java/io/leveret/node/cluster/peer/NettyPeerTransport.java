@@ -19,13 +19,13 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     private final PeerServer server;
     private final PeerClient client;
 
-    public NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness) {
-        this(config, loops, randomness, NettyPeerLink.MAX_WAITING_BYTES);
+    public NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness random) {
+        this(config, loops, random, NettyPeerLink.MAX_WAITING_BYTES);
     }
 
     /** @param maxWaitingBytes the backlog that may wait for one peer's credit before its link is closed */
-    NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness randomness, long maxWaitingBytes) {
-        this.links = new PeerLinks(config, loops, randomness, services, maxWaitingBytes);
+    NettyPeerTransport(PeerConfig config, EventLoops loops, Randomness random, long maxWaitingBytes) {
+        this.links = new PeerLinks(config, loops, random, services, maxWaitingBytes);
         this.server = new PeerServer(links);
         this.client = new PeerClient(links, loops.next());
         services.addListener(new PeerExitDetector(client, services));
@@ -72,7 +72,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
      */
     public CompletionStage<Boolean> checkConnectionRefused(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        client.probePort(member, outcome -> result.complete(outcome == PeerClient.ConnectProbeResult.REFUSED));
+        client.probePort(member, outcome -> result.complete(outcome == PeerClient.PortStatus.REFUSED));
         return result;
     }
 

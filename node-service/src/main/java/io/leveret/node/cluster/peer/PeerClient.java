@@ -96,7 +96,7 @@ final class PeerClient {
     }
 
     /** Result of a TCP probe, which connects and immediately disconnects. */
-    enum ConnectProbeResult {
+    enum PortStatus {
         CONNECTED,
         /** The host reported that nothing is listening on the port. */
         REFUSED,
@@ -107,10 +107,10 @@ final class PeerClient {
     /**
      * Checks whether anything is listening on a member's port. @param callback called once, from an arbitrary thread
      */
-    void probePort(NodeName member, Consumer<ConnectProbeResult> callback) {
+    void probePort(NodeName member, Consumer<PortStatus> callback) {
         InetSocketAddress address = addresses.get(member);
         if (address == null) {
-            callback.accept(ConnectProbeResult.UNKNOWN);
+            callback.accept(PortStatus.UNKNOWN);
             return;
         }
         resolve(
@@ -122,16 +122,15 @@ final class PeerClient {
                             failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
                     callback.accept(
                             failure == null
-                                    ? ConnectProbeResult.CONNECTED
-                                    : isRefused ? ConnectProbeResult.REFUSED : ConnectProbeResult.UNKNOWN);
+                                    ? PortStatus.CONNECTED
+                                    : isRefused ? PortStatus.REFUSED : PortStatus.UNKNOWN);
                 }),
-                failure -> callback.accept(ConnectProbeResult.UNKNOWN));
+                failure -> callback.accept(PortStatus.UNKNOWN));
     }
 
-    private void resolve(
-            InetSocketAddress address, Consumer<InetSocketAddress> onResolved, Consumer<String> onFailure) {
+    private void resolve(InetSocketAddress address, Consumer<InetSocketAddress> onSuccess, Consumer<String> onFailure) {
         if (!address.isUnresolved()) {
-            onResolved.accept(address);
+            onSuccess.accept(address);
             return;
         }
         try {
@@ -140,7 +139,7 @@ final class PeerClient {
                 if (resolved.isUnresolved()) {
                     onFailure.accept("cannot resolve host " + address.getHostString());
                 } else {
-                    onResolved.accept(resolved);
+                    onSuccess.accept(resolved);
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -164,7 +163,7 @@ final class PeerClient {
     private final class OutboundConnection implements PeerHandshake.Callback {
         private final ConnectCallback callback;
         private final String expectedPeer;
-        private @Nullable Cancellable handshakeTimeout;
+        private @Nullable Cancellable timeout;
         private @Nullable Channel channel;
         private @Nullable PeerFrameDecoder decoder;
 
@@ -183,28 +182,26 @@ final class PeerClient {
                     callback::onFailed);
         }
 
-        private void startHandshake(Channel connectedChannel, InetSocketAddress address) {
-            channel = connectedChannel;
+        private void startHandshake(Channel socket, InetSocketAddress address) {
+            channel = socket;
             PeerTls tls = links.config().tls();
             if (tls != null) {
-                tls.addClientHandler(connectedChannel, address)
-                        .handshakeFuture()
-                        .addListener(future -> {
-                            if (!future.isSuccess()) {
-                                links.onTlsFailure(expectedPeer, future.cause());
-                            }
-                        });
+                tls.addClientHandler(socket, address).handshakeFuture().addListener(future -> {
+                    if (!future.isSuccess()) {
+                        links.onTlsFailure(expectedPeer, future.cause());
+                    }
+                });
             }
             PeerHandshake handshake =
-                    PeerHandshake.forInitiator(links.config(), connectedChannel, links.newNonce(), this, expectedPeer);
+                    PeerHandshake.forInitiator(links.config(), socket, links.newNonce(), this, expectedPeer);
             PeerFrameDecoder frameDecoder = new PeerFrameDecoder(handshake);
             decoder = frameDecoder;
-            connectedChannel.pipeline().addLast(frameDecoder, PeerExceptionHandler.INSTANCE);
-            handshakeTimeout = links.executorOf(connectedChannel)
+            socket.pipeline().addLast(frameDecoder, PeerExceptionHandler.INSTANCE);
+            timeout = links.executorOf(socket)
                     .schedule(
                             () -> handshake.onProtocolError("handshake timed out"),
                             TimeUnit.SECONDS.toNanos(PeerHandshake.TIMEOUT_SECONDS));
-            connectedChannel.config().setAutoRead(true);
+            socket.config().setAutoRead(true);
         }
 
         @Override
@@ -219,8 +216,8 @@ final class PeerClient {
             }
             if (isProbe) {
                 disconnect();
-            } else if (handshakeTimeout != null) {
-                handshakeTimeout.cancel();
+            } else if (timeout != null) {
+                timeout.cancel();
             }
             callback.onAuthenticated(
                     new AuthenticatedConnection(channel, decoder, new NodeName(peer), peerBoot), position);
@@ -239,8 +236,8 @@ final class PeerClient {
         }
 
         private void disconnect() {
-            if (handshakeTimeout != null) {
-                handshakeTimeout.cancel();
+            if (timeout != null) {
+                timeout.cancel();
             }
             if (decoder != null) {
                 decoder.stop();
@@ -286,12 +283,12 @@ final class PeerClient {
 
         private void startAttempt() {
             retryTimer = null;
-            InetSocketAddress remoteAddress = address;
-            if (isCancelled || isClosed || isActive || remoteAddress == null) {
+            InetSocketAddress remote = address;
+            if (isCancelled || isClosed || isActive || remote == null) {
                 return;
             }
             isActive = true;
-            new OutboundConnection(remoteAddress, name.value(), new TargetCallback());
+            new OutboundConnection(remote, name.value(), new TargetCallback());
         }
 
         private void scheduleReconnect(String reason) {

@@ -17,15 +17,15 @@ final class PeerExceptionHandler extends ChannelInboundHandlerAdapter {
     private PeerExceptionHandler() {}
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof IOException || cause instanceof DecoderException) { // TLS failures are DecoderExceptions
-            LOG.debug("connection with {} failed", context.channel().remoteAddress(), cause);
+            LOG.debug("connection with {} failed", ctx.channel().remoteAddress(), cause);
         } else {
             LOG.error(
                     "connection with {} closed after an unexpected error",
-                    context.channel().remoteAddress(),
+                    ctx.channel().remoteAddress(),
                     cause);
         }
-        context.close();
+        ctx.close();
     }
 }

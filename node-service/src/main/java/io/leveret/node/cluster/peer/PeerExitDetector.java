@@ -27,20 +27,20 @@ final class PeerExitDetector implements PeerListener {
         link.executor().execute(() -> probePort(link, MAX_ATTEMPTS));
     }
 
-    private void probePort(PeerLink link, int remainingAttempts) {
+    private void probePort(PeerLink link, int attemptsLeft) {
         client.probePort(
-                link.peer(), result -> link.executor().execute(() -> onProbeResult(link, result, remainingAttempts)));
+                link.peer(), status -> link.executor().execute(() -> onProbeResult(link, status, attemptsLeft)));
     }
 
-    private void onProbeResult(PeerLink link, PeerClient.ConnectProbeResult result, int remainingAttempts) {
+    private void onProbeResult(PeerLink link, PeerClient.PortStatus status, int attemptsLeft) {
         if (!link.isOpen() || link.isConnected()) {
             return;
         }
-        if (result == PeerClient.ConnectProbeResult.REFUSED) {
+        if (status == PeerClient.PortStatus.REFUSED) {
             services.listeners().forEach(listener -> listener.onPeerExited(link));
             link.close("the peer's process has exited");
-        } else if (result == PeerClient.ConnectProbeResult.CONNECTED && remainingAttempts > 1) {
-            link.executor().schedule(() -> probePort(link, remainingAttempts - 1), RETRY_DELAY_NANOS);
+        } else if (status == PeerClient.PortStatus.CONNECTED && attemptsLeft > 1) {
+            link.executor().schedule(() -> probePort(link, attemptsLeft - 1), RETRY_DELAY_NANOS);
         }
     }
 }

@@ -51,7 +51,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         try {
             if (!isStopped) {
@@ -123,7 +123,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext context) {
+    public void channelInactive(ChannelHandlerContext ctx) {
         partial = EMPTY;
         isStopped = true;
         sink.onClosed();

@@ -70,24 +70,19 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     private final Channel channel;
     private final byte[] nonce;
     private final Callback callback;
-    private ExpectedFrame expectedFrame;
+    private ExpectedFrame expected;
     private boolean isProbe;
     private String peer;
     private long peerBoot;
     private @Nullable PeerProof proof;
 
     private PeerHandshake(
-            PeerConfig config,
-            Channel channel,
-            byte[] nonce,
-            Callback callback,
-            ExpectedFrame initialFrame,
-            String peer) {
+            PeerConfig config, Channel channel, byte[] nonce, Callback callback, ExpectedFrame first, String peer) {
         this.config = config;
         this.channel = channel;
         this.nonce = nonce;
         this.callback = callback;
-        this.expectedFrame = initialFrame;
+        this.expected = first;
         this.peer = peer;
     }
 
@@ -124,17 +119,17 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
                 onProtocolError("a frame before the handshake");
             } else if (type == PeerFrame.REFUSED) {
                 onRefusedByPeer(payload.get());
-            } else if (type == PeerFrame.HELLO && expectedFrame == ExpectedFrame.HELLO) {
+            } else if (type == PeerFrame.HELLO && expected == ExpectedFrame.HELLO) {
                 onHello(payload);
-            } else if (type == PeerFrame.CHALLENGE && expectedFrame == ExpectedFrame.CHALLENGE) {
+            } else if (type == PeerFrame.CHALLENGE && expected == ExpectedFrame.CHALLENGE) {
                 onChallenge(payload);
-            } else if (type == PeerFrame.PROOF && expectedFrame == ExpectedFrame.PROOF) {
+            } else if (type == PeerFrame.PROOF && expected == ExpectedFrame.PROOF) {
                 onProof(payload);
-            } else if (type == PeerFrame.WELCOME && expectedFrame == ExpectedFrame.WELCOME) {
-                expectedFrame = ExpectedFrame.NOTHING;
+            } else if (type == PeerFrame.WELCOME && expected == ExpectedFrame.WELCOME) {
+                expected = ExpectedFrame.NOTHING;
                 callback.onAuthenticated(peer, peerBoot, isProbe, readPosition(payload));
             } else {
-                onProtocolError("frame " + type + " is not expected while waiting for " + expectedFrame);
+                onProtocolError("frame " + type + " is not expected while waiting for " + expected);
             }
         } catch (BufferUnderflowException e) {
             onProtocolError("frame " + type + " is too short");
@@ -167,7 +162,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         } else {
             PeerProof proofInput = new PeerProof(VERSION, initiatorNonce, nonce, initiator, self);
             proof = proofInput;
-            expectedFrame = ExpectedFrame.PROOF;
+            expected = ExpectedFrame.PROOF;
             sendChallenge(proofInput, self.getBytes(StandardCharsets.UTF_8));
         }
     }
@@ -199,7 +194,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         } else if (!PeerProof.isEqual(proofInput.acceptorProof(config.secret()), receivedProof)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            expectedFrame = ExpectedFrame.WELCOME;
+            expected = ExpectedFrame.WELCOME;
             ResumePosition position = isProbe ? ResumePosition.NONE : callback.prepareResume(peer, peerBoot);
             ByteBuffer out = ByteBuffer.allocate(PeerProof.PROOF_BYTES + POSITION_BYTES);
             send(PeerFrame.PROOF, putPosition(out.put(proofInput.initiatorProof(config.secret())), position));
@@ -213,7 +208,7 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
         if (proof == null || !PeerProof.isEqual(proof.initiatorProof(config.secret()), receivedProof)) {
             refuse(PeerRefusal.WRONG_SECRET);
         } else {
-            expectedFrame = ExpectedFrame.NOTHING;
+            expected = ExpectedFrame.NOTHING;
             callback.onAuthenticated(peer, peerBoot, isProbe, position);
         }
     }
@@ -236,21 +231,21 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     }
 
     private void refuse(PeerRefusal reason) {
-        expectedFrame = ExpectedFrame.NOTHING;
+        expected = ExpectedFrame.NOTHING;
         send(PeerFrame.REFUSED, ByteBuffer.wrap(new byte[] {(byte) reason.ordinal()}));
         callback.onRefused(peer, reason);
     }
 
     private void onRefusedByPeer(int code) {
-        expectedFrame = ExpectedFrame.NOTHING;
+        expected = ExpectedFrame.NOTHING;
         PeerRefusal[] reasons = PeerRefusal.values();
         callback.onRefused(peer, code >= 0 && code < reasons.length ? reasons[code] : PeerRefusal.WRONG_VERSION);
     }
 
     @Override
     public void onProtocolError(String reason) {
-        if (expectedFrame != ExpectedFrame.NOTHING) {
-            expectedFrame = ExpectedFrame.NOTHING;
+        if (expected != ExpectedFrame.NOTHING) {
+            expected = ExpectedFrame.NOTHING;
             callback.onFailed(reason);
         }
     }

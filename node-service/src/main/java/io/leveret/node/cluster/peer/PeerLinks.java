@@ -100,48 +100,41 @@ final class PeerLinks {
     }
 
     /** Resumes a link or starts a new one, as the accepting peer has decided. Called on the connection's loop. */
-    void onOutboundAuthenticated(AuthenticatedConnection connection, ResumePosition peerPosition) {
-        NettyPeerLink link = links.get(connection.peer());
-        if (link == null
-                || !link.matches(connection.boot(), peerPosition)
-                || link.executor() != executorOf(connection.channel())) {
-            startLink(connection, peerPosition.linkId(), () -> {});
-        } else if (!link.resume(connection, peerPosition)) {
-            connection.channel().close();
+    void onOutboundAuthenticated(AuthenticatedConnection conn, ResumePosition position) {
+        NettyPeerLink link = links.get(conn.peer());
+        if (link == null || !link.matches(conn.boot(), position) || link.executor() != executorOf(conn.channel())) {
+            startLink(conn, position.linkId(), () -> {});
+        } else if (!link.resume(conn, position)) {
+            conn.channel().close();
         }
     }
 
     /** Handles an inbound connection, whose position identifies the link to resume. Called on the connection's loop. */
-    void onInboundAuthenticated(
-            AuthenticatedConnection connection, ResumePosition peerPosition, PeerHandshake handshake) {
-        NettyPeerLink link = links.get(connection.peer());
-        if (link != null && link.matches(connection.boot(), peerPosition)) {
-            loops.move(
-                    connection.channel(), link.executor(), () -> resumeLink(link, connection, peerPosition, handshake));
+    void onInboundAuthenticated(AuthenticatedConnection conn, ResumePosition position, PeerHandshake handshake) {
+        NettyPeerLink link = links.get(conn.peer());
+        if (link != null && link.matches(conn.boot(), position)) {
+            loops.move(conn.channel(), link.executor(), () -> resumeLink(link, conn, position, handshake));
         } else {
-            startLink(connection, handshake);
+            startLink(conn, handshake);
         }
     }
 
     private void resumeLink(
-            NettyPeerLink link,
-            AuthenticatedConnection connection,
-            ResumePosition peerPosition,
-            PeerHandshake handshake) {
-        ResumePosition localPosition = link.interrupt(REPLACED_REASON);
-        if (localPosition.equals(ResumePosition.NONE)) {
-            startLink(connection, handshake);
+            NettyPeerLink link, AuthenticatedConnection conn, ResumePosition position, PeerHandshake handshake) {
+        ResumePosition local = link.interrupt(REPLACED_REASON);
+        if (local.equals(ResumePosition.NONE)) {
+            startLink(conn, handshake);
             return;
         }
-        handshake.sendWelcome(localPosition);
-        if (!link.resume(connection, peerPosition)) {
-            connection.channel().close();
+        handshake.sendWelcome(local);
+        if (!link.resume(conn, position)) {
+            conn.channel().close();
         }
     }
 
-    private void startLink(AuthenticatedConnection connection, PeerHandshake handshake) {
+    private void startLink(AuthenticatedConnection conn, PeerHandshake handshake) {
         long number = linkCounter.incrementAndGet();
-        startLink(connection, number, () -> handshake.sendWelcome(new ResumePosition(number, 0)));
+        startLink(conn, number, () -> handshake.sendWelcome(new ResumePosition(number, 0)));
     }
 
     /**
@@ -150,28 +143,28 @@ final class PeerLinks {
      * @param id the link id assigned by the accepting node
      * @param beforeStart runs after the older link, if any, has closed, just before this one starts
      */
-    private void startLink(AuthenticatedConnection connection, long id, Runnable beforeStart) {
-        NodeName peer = connection.peer();
+    private void startLink(AuthenticatedConnection conn, long id, Runnable beforeStart) {
+        NodeName peer = conn.peer();
         NettyPeerLink link = new NettyPeerLink(
-                connection,
-                executorOf(connection.channel()),
+                conn,
+                executorOf(conn.channel()),
                 new NettyPeerLink.Identity(linkCounter.incrementAndGet(), id),
                 services,
                 limits,
                 interner,
-                closedLink -> links.remove(closedLink.peer(), closedLink));
+                closed -> links.remove(closed.peer(), closed));
         loggedRefusals.remove(peer.value());
         loggedTlsFailures.remove(peer.value());
-        NettyPeerLink previousLink = links.put(peer, link);
+        NettyPeerLink previous = links.put(peer, link);
         Runnable start = () -> {
             beforeStart.run();
             link.start();
         };
-        if (previousLink == null) {
+        if (previous == null) {
             start.run();
         } else {
-            previousLink.whenClosed(() -> link.executor().run(start));
-            previousLink.close("the peer opened a new link");
+            previous.whenClosed(() -> link.executor().run(start));
+            previous.close("the peer opened a new link");
         }
         if (isClosed) {
             link.close("this node is stopping");

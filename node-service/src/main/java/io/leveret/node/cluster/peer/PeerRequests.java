@@ -85,8 +85,7 @@ public final class PeerRequests implements PeerService, PeerListener {
             }
             long requestId = ++lastRequestId;
             Cancellable timeout = executor.schedule(
-                    () -> completeAsUnknown(
-                            requestId, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
+                    () -> abandon(requestId, Causes.timedOut("request to " + peer, Duration.ofNanos(timeoutNanos))),
                     timeoutNanos);
             pending.put(requestId, new PendingRequest(link, response, timeout));
             send(link, REQUEST, requestId, request);
@@ -134,18 +133,18 @@ public final class PeerRequests implements PeerService, PeerListener {
                 .filter(entry -> entry.getValue().link().equals(link))
                 .map(Map.Entry::getKey)
                 .toList()
-                .forEach(requestId -> completeAsUnknown(requestId, "the link to " + link.peer() + " was closed")));
+                .forEach(requestId -> abandon(requestId, "the link to " + link.peer() + " was closed")));
     }
 
-    private void completeAsUnknown(long requestId, String reason) {
+    private void abandon(long requestId, String reason) {
         complete(requestId, new PeerResponse.Unknown(reason));
     }
 
     private void complete(long requestId, PeerResponse response) {
-        @Nullable PendingRequest pendingRequest = pending.remove(requestId);
-        if (pendingRequest != null) {
-            pendingRequest.timeout().cancel();
-            pendingRequest.response().complete(response);
+        @Nullable PendingRequest entry = pending.remove(requestId);
+        if (entry != null) {
+            entry.timeout().cancel();
+            entry.response().complete(response);
         }
     }
 

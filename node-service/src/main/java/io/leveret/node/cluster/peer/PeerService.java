@@ -17,10 +17,9 @@ public interface PeerService {
     /**
      * Handles a frame sent with {@link PeerOutbox#sendShared}.
      *
-     * @param creditBytes the credit to release for the frame, which includes the body unless it was cached
+     * @param credit the credit to release for the frame, which includes the body unless it was cached
      */
-    default void onSharedFrame(
-            PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int creditBytes) {
+    default void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int credit) {
         throw new IllegalArgumentException("unexpected shared body");
     }
 

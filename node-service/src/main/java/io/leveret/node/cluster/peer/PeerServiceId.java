@@ -12,7 +12,7 @@ public enum PeerServiceId {
     /** Infrequent queries to a queue's leader: counts, statistics and purges. */
     QUEUE_QUESTIONS(3),
     /** Fetches messages that can no longer be read from the local disk. */
-    DAMAGED_MESSAGES(4),
+    BODY_REPAIR(4),
     /** Memory and disk alarms. */
     ALARMS(5),
     /** Connection and channel counts, for user and vhost limits. */

@@ -28,13 +28,12 @@ public record PeerTls(Supplier<SSLContext> contextSupplier, Executor handshakeEx
     }
 
     /** Adds TLS to an outbound connection, as its first handler. */
-    SslHandler addClientHandler(Channel channel, InetSocketAddress remoteAddress) {
-        SSLEngine engine =
-                contextSupplier.get().createSSLEngine(remoteAddress.getHostString(), remoteAddress.getPort());
+    SslHandler addClientHandler(Channel channel, InetSocketAddress remote) {
+        SSLEngine engine = contextSupplier.get().createSSLEngine(remote.getHostString(), remote.getPort());
         engine.setUseClientMode(true);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        engine.setSSLParameters(parameters);
+        SSLParameters params = engine.getSSLParameters();
+        params.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(params);
         return addHandler(channel, engine);
     }
 

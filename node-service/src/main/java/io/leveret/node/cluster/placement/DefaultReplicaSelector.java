@@ -31,16 +31,16 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     /** Locator values that select the node with the fewest leaders. */
     private static final Set<String> FEWEST_LEADERS_LOCATORS = Set.of("min-masters", "balanced", "least-leaders");
 
-    private final Randomness randomness;
+    private final Randomness random;
     private final String defaultLocator;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
     /**
-     * @param randomness used by the {@code random} locator
+     * @param random used by the {@code random} locator
      * @param defaultLocator used if neither the queue argument nor the policy specifies a locator
      */
-    public DefaultReplicaSelector(Randomness randomness, String defaultLocator) {
-        this.randomness = randomness;
+    public DefaultReplicaSelector(Randomness random, String defaultLocator) {
+        this.random = random;
         this.defaultLocator = defaultLocator;
     }
 
@@ -60,17 +60,17 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     private List<NodeName> choose(
             PlannedLoads loads, QueueDefinition queue, EffectivePolicy policy, NodeName clientNode) {
         MirroringPolicy mirroring = policy.mirroring();
-        List<NodeName> listedNodes = mirroring == null
+        List<NodeName> listed = mirroring == null
                 ? List.of()
                 : mirroring.nodes().stream().filter(loads::canHoldQueues).toList();
-        NodeName leader = chooseLeader(loads, resolveLocator(queue, policy), listedNodes, clientNode);
+        NodeName leader = chooseLeader(loads, resolveLocator(queue, policy), listed, clientNode);
         if (mirroring == null) {
             return List.of(leader);
         }
         Stream<NodeName> mirrors = switch (mirroring.mode()) {
             case ALL -> loads.eligibleNodes().stream();
             case EXACTLY -> ZoneAwareSelector.choose(loads, List.of(leader), List.of(), mirroring.count() - 1).stream();
-            case NODES -> listedNodes.stream();
+            case NODES -> listed.stream();
         };
         Set<NodeName> nodes = new LinkedHashSet<>();
         nodes.add(leader);
@@ -78,23 +78,22 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         return List.copyOf(nodes);
     }
 
-    /** @param listedNodes the live nodes listed in a {@code nodes} policy, or empty */
-    private NodeName chooseLeader(PlannedLoads loads, String locator, List<NodeName> listedNodes, NodeName clientNode) {
-        List<NodeName> candidates =
-                preferNonDraining(loads, listedNodes.isEmpty() ? loads.eligibleNodes() : listedNodes);
+    /** @param listed the live nodes listed in a {@code nodes} policy, or empty */
+    private NodeName chooseLeader(PlannedLoads loads, String locator, List<NodeName> listed, NodeName clientNode) {
+        List<NodeName> candidates = preferNonDraining(loads, listed.isEmpty() ? loads.eligibleNodes() : listed);
         if (candidates.isEmpty()) {
             return clientNode;
         }
         if ("random".equals(locator)) {
-            return candidates.get((int) randomness.nextLongBelow(candidates.size()));
+            return candidates.get((int) random.nextLongBelow(candidates.size()));
         }
         if (locator != null && FEWEST_LEADERS_LOCATORS.contains(locator)) {
-            return nodeWithFewestLeaders(loads, candidates);
+            return leastLoaded(loads, candidates);
         }
-        if (!listedNodes.isEmpty()) {
-            return listedNodes.contains(clientNode) ? clientNode : candidates.get(0);
+        if (!listed.isEmpty()) {
+            return listed.contains(clientNode) ? clientNode : candidates.get(0);
         }
-        return loads.canHoldQueues(clientNode) ? clientNode : nodeWithFewestLeaders(loads, candidates);
+        return loads.canHoldQueues(clientNode) ? clientNode : leastLoaded(loads, candidates);
     }
 
     /** Returns the nodes that are not draining, or all nodes if all of them are draining. */
@@ -104,7 +103,7 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         return nonDraining.isEmpty() ? nodes : nonDraining;
     }
 
-    private static NodeName nodeWithFewestLeaders(PlannedLoads loads, List<NodeName> nodes) {
+    private static NodeName leastLoaded(PlannedLoads loads, List<NodeName> nodes) {
         return nodes.stream()
                 .min(Comparator.comparingInt(loads::leaderCount).thenComparing(Comparator.naturalOrder()))
                 .orElseThrow();

@@ -42,14 +42,14 @@ public final class LeaderBalancer {
             ToLongFunction<QueueName> weights) {
         List<QueuePlacement> heaviestFirst = new ArrayList<>(queues);
         heaviestFirst.sort(Comparator.comparingLong(placement -> -weights.applyAsLong(placement.queue())));
-        Map<NodeName, Long> leaderWeights = new HashMap<>();
+        Map<NodeName, Long> totals = new HashMap<>();
         Map<QueuePlacement, List<NodeName>> targetsByQueue = new HashMap<>();
         Set<QueuePlacement> unmoved = new LinkedHashSet<>();
         for (QueuePlacement queue : heaviestFirst) {
             NodeName leader = queue.leader();
             MirroringPolicy policy = policies.apply(queue);
             if (leader != null && queue.isOpened() && policy != null) {
-                leaderWeights.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
+                totals.merge(leader, weights.applyAsLong(queue.queue()), Long::sum);
                 List<NodeName> targets = eligibleTargets(loads, queue, leader, policy);
                 if (!targets.isEmpty()) {
                     targetsByQueue.put(queue, targets);
@@ -64,14 +64,11 @@ public final class LeaderBalancer {
             List<QueuePlacement> moved = new ArrayList<>();
             for (QueuePlacement queue : unmoved) {
                 NodeName from = queue.leader();
-                NodeName to =
-                        leastLoaded(leaderWeights, targetsByQueue.get(queue)).orElse(null);
+                NodeName to = leastLoaded(totals, targetsByQueue.get(queue)).orElse(null);
                 long weight = weights.applyAsLong(queue.queue());
-                if (from != null
-                        && to != null
-                        && leaderWeight(leaderWeights, from) - leaderWeight(leaderWeights, to) > minLoadGap(weight)) {
-                    leaderWeights.merge(from, -weight, Long::sum);
-                    leaderWeights.merge(to, weight, Long::sum);
+                if (from != null && to != null && totalOf(totals, from) - totalOf(totals, to) > minLoadGap(weight)) {
+                    totals.merge(from, -weight, Long::sum);
+                    totals.merge(to, weight, Long::sum);
                     moves.add(new PlacementStep.Lead(to).toCommandStep(queue));
                     moved.add(queue);
                 }
@@ -113,15 +110,15 @@ public final class LeaderBalancer {
                 .toList();
     }
 
-    private static Optional<NodeName> leastLoaded(Map<NodeName, Long> leaderWeights, @Nullable List<NodeName> nodes) {
+    private static Optional<NodeName> leastLoaded(Map<NodeName, Long> totals, @Nullable List<NodeName> nodes) {
         return nodes == null
                 ? Optional.empty()
                 : nodes.stream()
-                        .min(Comparator.<NodeName>comparingLong(node -> leaderWeight(leaderWeights, node))
+                        .min(Comparator.<NodeName>comparingLong(node -> totalOf(totals, node))
                                 .thenComparing(Comparator.naturalOrder()));
     }
 
-    private static long leaderWeight(Map<NodeName, Long> leaderWeights, NodeName node) {
-        return leaderWeights.getOrDefault(node, 0L);
+    private static long totalOf(Map<NodeName, Long> totals, NodeName node) {
+        return totals.getOrDefault(node, 0L);
     }
 }

@@ -75,21 +75,21 @@ public final class PlacementController implements AutoCloseable {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private final PlacementSettings settings;
-    private final LeaderMover plannedMoves;
+    private final LeaderMover mover;
     private final Rebalancer rebalancer;
-    private final NodeDownDetector nodeDownDetector;
+    private final NodeDownDetector detector;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private final Set<QueueName> dirtyQueues = new LinkedHashSet<>();
     private final Map<Long, PlacementStep> inFlightSteps = new HashMap<>();
     /** Planning errors by queue. Such a queue is left unchanged, and retried at each check. Read from any thread. */
     private final Map<QueueName, String> failures = new ConcurrentHashMap<>();
 
-    private final Set<NodeName> nodesBeingReported = new HashSet<>();
+    private final Set<NodeName> pendingReports = new HashSet<>();
     /** Set when an event was skipped, so that a full sweep is needed. Written from any thread. */
     private volatile boolean needsSweep = true;
 
     /** The vhosts whose policies changed since the last pass, with the definitions before the change. */
-    private final Map<VhostName, DefinitionsImage> definitionsBeforePolicyChange = new HashMap<>();
+    private final Map<VhostName, DefinitionsImage> beforePolicyChange = new HashMap<>();
 
     private DefinitionsImage lastDefinitions = DefinitionsImage.EMPTY;
     private Map<String, List<NodeName>> lastZones = Map.of();
@@ -107,7 +107,7 @@ public final class PlacementController implements AutoCloseable {
     /**
      * Creates a controller, which does nothing until {@link #start}.
      *
-     * @param plannedMoves requests a planned move from a queue's leader; the request may be lost
+     * @param mover requests a planned move from a queue's leader; the request may be lost
      */
     public PlacementController(
             MetadataStore store,
@@ -115,14 +115,14 @@ public final class PlacementController implements AutoCloseable {
             SerialExecutor executor,
             NodeClock clock,
             PlacementSettings settings,
-            Consumer<Move.Step> plannedMoves) {
+            Consumer<Move.Step> mover) {
         this.store = store;
         this.executor = executor;
         this.clock = clock;
         this.settings = settings;
-        this.plannedMoves = new LeaderMover(store, executor, clock, plannedMoves);
-        this.rebalancer = new Rebalancer(store, executor, this.plannedMoves);
-        this.nodeDownDetector = new NodeDownDetector(liveness, store, settings.unseenGrace());
+        this.mover = new LeaderMover(store, executor, clock, mover);
+        this.rebalancer = new Rebalancer(store, executor, this.mover);
+        this.detector = new NodeDownDetector(liveness, store, settings.unseenGrace());
         store.addListener(this::onMetadataChanged);
         liveness.addChangeListener(() -> executor.execute(this::checkLiveness));
         store.addRaftLeaderListener(() -> executor.execute(this::checkLiveness));
@@ -184,7 +184,7 @@ public final class PlacementController implements AutoCloseable {
                 new PlannedLoads(image),
                 placements,
                 placement -> matchers.mirroring(image.definitions(), placement.queue()));
-        return plannedMoves.move(steps).thenApply(outcome -> steps.size());
+        return mover.move(steps).thenApply(outcome -> steps.size());
     }
 
     /**
@@ -217,9 +217,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private void markDirtyQueues(ClusterDelta delta, ClusterImage image) {
-        delta.definitions()
-                .policies()
-                .forEach(vhost -> definitionsBeforePolicyChange.putIfAbsent(vhost, lastDefinitions));
+        delta.definitions().policies().forEach(vhost -> beforePolicyChange.putIfAbsent(vhost, lastDefinitions));
         lastDefinitions = image.definitions();
         Map<String, List<NodeName>> zones = delta.definitions().hasParameters() ? image.zones() : lastZones;
         if (needsSweep || delta.isReload() || !delta.nodes().isEmpty() || !zones.equals(lastZones)) {
@@ -261,9 +259,8 @@ public final class PlacementController implements AutoCloseable {
 
     /** Marks only the affected queues as dirty. Rematching every queue would make a large policy import quadratic. */
     private void markPolicyChanges() {
-        definitionsBeforePolicyChange.forEach(
-                (vhost, previous) -> PolicyMatcher.affectedQueues(previous, lastDefinitions, vhost)
-                        .forEach(queue -> dirtyQueues.add(queue.name())));
+        beforePolicyChange.forEach((vhost, previous) -> PolicyMatcher.affectedQueues(previous, lastDefinitions, vhost)
+                .forEach(queue -> dirtyQueues.add(queue.name())));
     }
 
     /** Starts a sweep over all queues. */
@@ -271,7 +268,7 @@ public final class PlacementController implements AutoCloseable {
         // Changes may have been missed while another node was the Raft leader.
         lastDefinitions = store.cluster().definitions();
         lastZones = store.cluster().zones();
-        definitionsBeforePolicyChange.clear();
+        beforePolicyChange.clear();
         dirtyQueues.clear();
         isSweeping = true;
         sweepCursor = null;
@@ -306,7 +303,7 @@ public final class PlacementController implements AutoCloseable {
     }
 
     private void schedulePass(long delayNanos) {
-        if (!isPassScheduled && (isSweeping || !dirtyQueues.isEmpty() || !definitionsBeforePolicyChange.isEmpty())) {
+        if (!isPassScheduled && (isSweeping || !dirtyQueues.isEmpty() || !beforePolicyChange.isEmpty())) {
             isPassScheduled = true;
             executor.schedule(this::runPass, delayNanos);
         }
@@ -317,14 +314,14 @@ public final class PlacementController implements AutoCloseable {
         if (!isActive()) {
             dirtyQueues.clear();
             isSweeping = false;
-            definitionsBeforePolicyChange.clear();
+            beforePolicyChange.clear();
             needsSweep = true;
             return;
         }
         if (FaultIsolation.runCatching(this::markPolicyChanges) != null || dirtyQueues.size() > MAX_DIRTY_QUEUES) {
             startSweep();
         }
-        definitionsBeforePolicyChange.clear();
+        beforePolicyChange.clear();
         long inFlightAdds = inFlightSteps.values().stream()
                 .filter(PlacementStep.Add.class::isInstance)
                 .count();
@@ -360,9 +357,9 @@ public final class PlacementController implements AutoCloseable {
 
     private List<QueueName> pollQueuesToCheck(ClusterImage image, int max) {
         List<QueueName> queues = new ArrayList<>();
-        for (var each = dirtyQueues.iterator(); each.hasNext() && queues.size() < max; ) {
-            queues.add(each.next());
-            each.remove();
+        for (var iterator = dirtyQueues.iterator(); iterator.hasNext() && queues.size() < max; ) {
+            queues.add(iterator.next());
+            iterator.remove();
         }
         if (isSweeping && queues.size() < max) {
             QueueName cursor = sweepCursor;
@@ -418,7 +415,7 @@ public final class PlacementController implements AutoCloseable {
                 LOG.warn(
                         "queue {} continues with an incomplete replica: its last complete one was wiped or forgotten",
                         placement.queue());
-                recheckOnCompletion(store.propose(force.toCommand(placement)), List.of(placement.incarnation()));
+                recheckAfter(store.propose(force.toCommand(placement)), List.of(placement.incarnation()));
             }
         }
 
@@ -443,29 +440,29 @@ public final class PlacementController implements AutoCloseable {
                         leaderMoves.size());
             }
             if (!adds.isEmpty()) {
-                recheckOnCompletion(
+                recheckAfter(
                         store.propose(new AddReplica(List.copyOf(adds))),
                         adds.stream().map(AddReplica.Step::incarnation).toList());
             }
             if (!removals.isEmpty()) {
-                recheckOnCompletion(
+                recheckAfter(
                         store.propose(new RemoveReplica(List.copyOf(removals))),
                         removals.stream().map(RemoveReplica.Step::incarnation).toList());
             }
             if (!leaderMoves.isEmpty()) {
-                recheckOnCompletion(
-                        plannedMoves.move(List.copyOf(leaderMoves)),
+                recheckAfter(
+                        mover.move(List.copyOf(leaderMoves)),
                         leaderMoves.stream().map(Move.Step::incarnation).toList());
             }
         }
     }
 
-    private void recheckOnCompletion(CompletionStage<Outcome> proposal, List<Long> incarnations) {
+    private void recheckAfter(CompletionStage<Outcome> proposal, List<Long> incarnations) {
         proposal.whenComplete(
-                (outcome, failure) -> executor.execute(() -> onStepsCompleted(incarnations, outcome, failure)));
+                (outcome, failure) -> executor.execute(() -> onCompleted(incarnations, outcome, failure)));
     }
 
-    private void onStepsCompleted(List<Long> incarnations, @Nullable Outcome outcome, @Nullable Throwable failure) {
+    private void onCompleted(List<Long> incarnations, @Nullable Outcome outcome, @Nullable Throwable failure) {
         boolean isOutcomeUnknown = failure != null || outcome == null;
         if (isOutcomeUnknown) {
             // There may be no majority, so an immediate retry would not help.
@@ -491,8 +488,8 @@ public final class PlacementController implements AutoCloseable {
         if (!isStarted || isClosed) {
             return;
         }
-        List<NodeDown> downNodes = nodeDownDetector.findDownNodes(store.cluster(), clock.nanoTime());
-        if (nodeDownDetector.isAnyAbsent() && !isLivenessCheckScheduled) {
+        List<NodeDown> downNodes = detector.findDownNodes(store.cluster(), clock.nanoTime());
+        if (detector.isAnyAbsent() && !isLivenessCheckScheduled) {
             isLivenessCheckScheduled = true;
             executor.schedule(
                     () -> {
@@ -505,7 +502,7 @@ public final class PlacementController implements AutoCloseable {
             return;
         }
         for (NodeDown down : downNodes) {
-            if (nodesBeingReported.add(down.node())) {
+            if (pendingReports.add(down.node())) {
                 reportNodeDown(down);
             }
         }
@@ -517,20 +514,20 @@ public final class PlacementController implements AutoCloseable {
      * time to arrive.
      */
     private void reportNodeDown(NodeDown command) {
-        (nodeDownDetector.isExitConfirmed(command)
+        (detector.isExitConfirmed(command)
                         ? CompletableFuture.completedStage(store.cluster())
                         : store.clusterUpToDate())
                 .whenComplete((image, failure) -> executor.execute(() -> {
-                    if (failure != null || !isActive() || !nodeDownDetector.isStillAbsent(image, command)) {
-                        nodesBeingReported.remove(command.node());
+                    if (failure != null || !isActive() || !detector.isStillAbsent(image, command)) {
+                        pendingReports.remove(command.node());
                         return;
                     }
                     LOG.warn("node {} (boot {}) is unreachable: marking it as down", command.node(), command.boot());
                     store.propose(command)
                             .whenComplete((outcome, proposalFailure) -> executor.execute(() -> {
-                                nodesBeingReported.remove(command.node());
+                                pendingReports.remove(command.node());
                                 if (proposalFailure == null && !outcome.isRefused()) {
-                                    nodeDownDetector.onReported(command);
+                                    detector.onReported(command);
                                 }
                             }));
                 }));

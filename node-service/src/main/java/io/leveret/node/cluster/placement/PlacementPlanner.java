@@ -76,7 +76,7 @@ public final class PlacementPlanner {
                 return new PlacementStep.Add(node);
             }
         }
-        NodeName removable = findRemovableReplica(loads, queue, desired);
+        NodeName removable = findRemovable(loads, queue, desired);
         if (removable != null) {
             return new PlacementStep.Remove(removable);
         }
@@ -155,7 +155,7 @@ public final class PlacementPlanner {
     static DesiredPlacement desiredPlacement(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, @Nullable MirroringPolicy policy) {
         if (policy == null) {
-            return desiredWithoutMirrors(loads, queue, leader);
+            return desiredUnmirrored(loads, queue, leader);
         }
         return switch (policy.mode()) {
             case ALL -> desiredForAll(loads, queue);
@@ -164,7 +164,7 @@ public final class PlacementPlanner {
         };
     }
 
-    private static DesiredPlacement desiredWithoutMirrors(PlannedLoads loads, QueuePlacement queue, NodeName leader) {
+    private static DesiredPlacement desiredUnmirrored(PlannedLoads loads, QueuePlacement queue, NodeName leader) {
         // A leader on a node that has become a witness should move if another replica can take over.
         NodeName soleNode = loads.canHoldQueues(leader)
                 ? leader
@@ -219,18 +219,18 @@ public final class PlacementPlanner {
     }
 
     private static DesiredPlacement desiredForNodes(
-            PlannedLoads loads, QueuePlacement queue, NodeName leader, List<NodeName> listedNodes) {
-        List<NodeName> nodes = listedNodes.stream().filter(loads::canHoldQueues).toList();
+            PlannedLoads loads, QueuePlacement queue, NodeName leader, List<NodeName> listed) {
+        List<NodeName> nodes = listed.stream().filter(loads::canHoldQueues).toList();
         List<NodeName> downNodes = downNodes(loads, queue);
         if (nodes.isEmpty()) {
-            return listedNodes.stream().noneMatch(loads::isDataNode)
-                    ? desiredWithoutMirrors(loads, queue, leader)
+            return listed.stream().noneMatch(loads::isDataNode)
+                    ? desiredUnmirrored(loads, queue, leader)
                     : new DesiredPlacement(
                             queue.nodes().stream().filter(loads::canHoldQueues).toList(),
                             Set.copyOf(downNodes),
                             Integer.MAX_VALUE);
         }
-        downNodes.retainAll(listedNodes);
+        downNodes.retainAll(listed);
         return new DesiredPlacement(nodes, Set.copyOf(downNodes), nodes.size());
     }
 
@@ -242,15 +242,13 @@ public final class PlacementPlanner {
     }
 
     /** Returns the newest replica that may be removed now, or null. All desired replicas must exist. */
-    private static @Nullable NodeName findRemovableReplica(
+    private static @Nullable NodeName findRemovable(
             PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
         if (!queue.abandoned().isEmpty()) {
             return null;
         }
-        long liveInSyncCount =
-                queue.inSync().stream().filter(loads::canHoldQueues).count();
-        long desiredInSyncCount =
-                desired.nodes().stream().filter(queue::isInSync).count();
+        long liveInSync = queue.inSync().stream().filter(loads::canHoldQueues).count();
+        long desiredInSync = desired.nodes().stream().filter(queue::isInSync).count();
         List<Replica> replicas = queue.replicas();
         for (int i = replicas.size() - 1; i >= 0; i--) {
             NodeName node = replicas.get(i).node();
@@ -264,17 +262,16 @@ public final class PlacementPlanner {
                 // A witness never holds queues again, so its replica may be removed even if fewer than desired remain.
                 int feasibleCount =
                         desired.nodes().size() + desired.awaitedNodes().size();
-                isRemovable = desiredInSyncCount >= Math.min(desired.requiredInSync(), feasibleCount);
+                isRemovable = desiredInSync >= Math.min(desired.requiredInSync(), feasibleCount);
             } else if (!loads.canHoldQueues(node)) {
-                isRemovable = desiredInSyncCount >= desired.requiredInSync();
+                isRemovable = desiredInSync >= desired.requiredInSync();
             } else if (replicas.get(i).isInSync()) {
-                isRemovable = liveInSyncCount > desired.requiredInSync();
+                isRemovable = liveInSync > desired.requiredInSync();
             } else {
                 // A formerly in-sync or leaving replica has most messages, and catches up long before its replacement.
                 boolean mayReturn =
                         replicas.get(i).leftAt() > 0 || desired.leavingNodes().contains(node);
-                isRemovable =
-                        !mayReturn || desiredInSyncCount == desired.nodes().size();
+                isRemovable = !mayReturn || desiredInSync == desired.nodes().size();
             }
             if (isRemovable) {
                 return node;
@@ -294,14 +291,12 @@ public final class PlacementPlanner {
         if (isLeaderDesired && !loads.isDraining(leader)) {
             return null;
         }
-        List<NodeName> inSyncNodes =
-                servingNodes.stream().filter(inSync::contains).toList();
-        Stream<NodeName> candidates =
-                inSyncNodes.stream().filter(node -> !node.equals(leader) && !loads.isDraining(node));
+        List<NodeName> synced = servingNodes.stream().filter(inSync::contains).toList();
+        Stream<NodeName> candidates = synced.stream().filter(node -> !node.equals(leader) && !loads.isDraining(node));
         if (isLeaderDesired) {
             // The node is draining, so spread its leaders over the other nodes.
             return candidates.min(Comparator.comparingInt(loads::leaderCount)).orElse(null);
         }
-        return candidates.findFirst().or(() -> inSyncNodes.stream().findFirst()).orElse(null);
+        return candidates.findFirst().or(() -> synced.stream().findFirst()).orElse(null);
     }
 }

@@ -102,9 +102,9 @@ public final class RebalancePlanner {
         return leaders;
     }
 
-    private static List<QueueMoves> groupByNodes(Stream<QueueMoves> singleMoves) {
+    private static List<QueueMoves> groupByNodes(Stream<QueueMoves> singles) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        singleMoves.forEach(moves ->
+        singles.forEach(moves ->
                 counts.computeIfAbsent(moves.from(), from -> new TreeMap<>()).merge(moves.to(), 1, Integer::sum));
         List<QueueMoves> moves = new ArrayList<>();
         counts.forEach((from, targets) -> targets.forEach((to, count) -> moves.add(new QueueMoves(from, to, count))));

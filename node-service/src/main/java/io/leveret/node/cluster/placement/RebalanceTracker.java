@@ -45,11 +45,11 @@ public final class RebalanceTracker {
         boolean isFinished = completion.isDone();
         Map<Long, NodeName> targets = targetLeaders;
         ClusterImage image = imageSupplier.get();
-        int movedCount = (int) targets.entrySet().stream()
+        int moved = (int) targets.entrySet().stream()
                 .filter(entry -> hasTargetLeader(image, entry))
                 .count();
         return new RebalanceProgress(
-                targets.size(), movedCount, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes());
+                targets.size(), moved, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes());
     }
 
     /** Whether the queue has its target leader, or has been deleted. */

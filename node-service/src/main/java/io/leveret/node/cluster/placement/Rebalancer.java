@@ -39,18 +39,18 @@ final class Rebalancer {
 
     private final MetadataStore store;
     private final SerialExecutor executor;
-    private final LeaderMover leaderMover;
+    private final LeaderMover mover;
     private final RebalancePlanner planner = new RebalancePlanner();
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     /** Tasks with a release proposal in flight. */
-    private final Set<String> tasksBeingReleased = new HashSet<>();
+    private final Set<String> releasing = new HashSet<>();
 
     private @Nullable ReplicaPhase replicaPhase;
 
-    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover leaderMover) {
+    Rebalancer(MetadataStore store, SerialExecutor executor, LeaderMover mover) {
         this.store = store;
         this.executor = executor;
-        this.leaderMover = leaderMover;
+        this.mover = mover;
     }
 
     /** Thread-safe. See {@link PlacementController#rebalance}. */
@@ -61,19 +61,18 @@ final class Rebalancer {
                     "rebalance: {} replicas and {} leaders to move",
                     plan.replicaMoves().size(),
                     plan.newLeaders().size());
-            RebalanceTracker progress = new RebalanceTracker(plan);
+            RebalanceTracker tracker = new RebalanceTracker(plan);
             executor.execute(() -> {
                 if (replicaPhase != null) {
-                    replicaPhase.progress.completion.complete(false);
+                    replicaPhase.tracker.completion.complete(false);
                 }
-                replicaPhase = plan.replicaMoves().isEmpty() ? null : new ReplicaPhase(plan, progress, weights);
+                replicaPhase = plan.replicaMoves().isEmpty() ? null : new ReplicaPhase(plan, tracker, weights);
                 if (replicaPhase == null) {
-                    leaderMover
-                            .move(plan.leaderMoves())
-                            .whenComplete((outcome, failure) -> progress.completion.complete(true));
+                    mover.move(plan.leaderMoves())
+                            .whenComplete((outcome, failure) -> tracker.completion.complete(true));
                 }
             });
-            return progress;
+            return tracker;
         });
     }
 
@@ -110,9 +109,9 @@ final class Rebalancer {
         if (replicaPhase != null) {
             replicaPhase.releasedTasks.add(task);
         }
-        if (tasksBeingReleased.add(task)) {
+        if (releasing.add(task)) {
             proposeRelease(task, owner)
-                    .whenComplete((outcome, failure) -> executor.execute(() -> tasksBeingReleased.remove(task)));
+                    .whenComplete((outcome, failure) -> executor.execute(() -> releasing.remove(task)));
         }
     }
 
@@ -130,7 +129,7 @@ final class Rebalancer {
 
     /** The replica-moving phase of a rebalance. */
     private final class ReplicaPhase {
-        final RebalanceTracker progress;
+        final RebalanceTracker tracker;
         /** Tasks that this node has released. If any other task disappears early, the rebalance was cancelled. */
         final Set<String> releasedTasks = new HashSet<>();
 
@@ -139,8 +138,8 @@ final class Rebalancer {
         private final Map<Long, StartedMove> startedMoves = new HashMap<>();
         private boolean isCancelled;
 
-        ReplicaPhase(RebalancePlanner.Plan plan, RebalanceTracker progress, ToLongFunction<QueueName> weights) {
-            this.progress = progress;
+        ReplicaPhase(RebalancePlanner.Plan plan, RebalanceTracker tracker, ToLongFunction<QueueName> weights) {
+            this.tracker = tracker;
             this.weights = weights;
             this.pendingMoves = new LinkedHashSet<>(plan.replicaMoves());
         }
@@ -163,8 +162,8 @@ final class Rebalancer {
             if (!startedMoves.isEmpty()) {
                 return false;
             } else if (isCancelled) {
-                LOG.warn("rebalance: cancelled after {} replicas", progress.replicasMoved);
-                progress.completion.complete(false);
+                LOG.warn("rebalance: cancelled after {} replicas", tracker.replicasMoved);
+                tracker.completion.complete(false);
             } else {
                 moveLeaders();
             }
@@ -194,7 +193,7 @@ final class Rebalancer {
             }
             boolean wasReleasedLocally = releasedTasks.remove(started.task());
             if (started.move().isDone(image)) {
-                progress.replicasMoved.incrementAndGet();
+                tracker.replicasMoved.incrementAndGet();
             } else if (wasReleasedLocally) {
                 LOG.warn(
                         "rebalance: a replica stays on {}, because its queue or {} has changed",
@@ -210,10 +209,10 @@ final class Rebalancer {
             store.clusterUpToDate()
                     .thenCompose(image -> {
                         RebalancePlanner.Plan leaderPlan = planner.plan(image, weights, false);
-                        progress.onLeadersReplanned(image, leaderPlan.newLeaders());
-                        return leaderMover.move(leaderPlan.leaderMoves());
+                        tracker.onLeadersReplanned(image, leaderPlan.newLeaders());
+                        return mover.move(leaderPlan.leaderMoves());
                     })
-                    .whenComplete((outcome, failure) -> progress.completion.complete(true));
+                    .whenComplete((outcome, failure) -> tracker.completion.complete(true));
         }
     }
 }

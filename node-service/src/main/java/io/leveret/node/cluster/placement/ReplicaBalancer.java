@@ -69,11 +69,11 @@ final class ReplicaBalancer {
             }
         }
         movable.sort(Comparator.comparingLong(queue -> -weight(queue)));
-        int previousMoveCount;
+        int previousCount;
         do {
-            previousMoveCount = moves.size();
+            previousCount = moves.size();
             movable.forEach(this::planBestMove);
-        } while (moves.size() > previousMoveCount);
+        } while (moves.size() > previousCount);
     }
 
     /** Returns the moves, in the order in which each queue must perform them. */
@@ -100,10 +100,10 @@ final class ReplicaBalancer {
             return false;
         }
         PlacementPlanner.DesiredPlacement desired = PlacementPlanner.desiredPlacement(loads, current, leader, policy);
-        List<NodeName> unsyncedNodes =
+        List<NodeName> unsynced =
                 desired.nodes().stream().filter(node -> !current.isInSync(node)).toList();
-        if (!unsyncedNodes.isEmpty() && !desired.leavingNodes().isEmpty()) {
-            addMove(queue, desired.leavingNodes().get(0), unsyncedNodes.get(0));
+        if (!unsynced.isEmpty() && !desired.leavingNodes().isEmpty()) {
+            addMove(queue, desired.leavingNodes().get(0), unsynced.get(0));
             queue.before = queue.after;
         }
         List<NodeName> inSync = queue.after.inSync();
@@ -122,7 +122,7 @@ final class ReplicaBalancer {
                 .filter(queue.before::isInSync)
                 .sorted(Comparator.comparing(queue.after::isLedBy))
                 .toList()) {
-            List<NodeName> otherNodes =
+            List<NodeName> others =
                     nodes.stream().filter(node -> !node.equals(from)).toList();
             for (NodeName to : loads.eligibleNodes()) {
                 long gap = replicaWeights.getOrDefault(from, 0L) - replicaWeights.getOrDefault(to, 0L);
@@ -130,8 +130,8 @@ final class ReplicaBalancer {
                         && !nodes.contains(to)
                         && queue.before.replica(to) == null
                         && !loads.isDraining(to)
-                        && ZoneAwareSelector.countInSameZone(loads, to, otherNodes)
-                                <= ZoneAwareSelector.countInSameZone(loads, from, otherNodes)) {
+                        && ZoneAwareSelector.countInSameZone(loads, to, others)
+                                <= ZoneAwareSelector.countInSameZone(loads, from, others)) {
                     bestGap = gap;
                     bestMove = new ReplicaMove(queue.before.incarnation(), from, to);
                 }

@@ -22,25 +22,22 @@ final class ZoneAwareSelector {
      */
     static List<NodeName> choose(PlannedLoads loads, List<NodeName> fixedNodes, List<NodeName> preferred, int count) {
         List<NodeName> selected = new ArrayList<>(fixedNodes);
-        List<NodeName> preferredCandidates = new ArrayList<>(preferred);
-        preferredCandidates.removeAll(fixedNodes);
-        List<NodeName> otherCandidates = new ArrayList<>(loads.eligibleNodes());
-        otherCandidates.removeAll(fixedNodes);
-        otherCandidates.removeAll(preferredCandidates);
-        otherCandidates.sort(loads.byReplicaCount());
-        for (int remaining = Math.min(count, preferredCandidates.size() + otherCandidates.size());
-                remaining > 0;
-                remaining--) {
+        List<NodeName> favoured = new ArrayList<>(preferred);
+        favoured.removeAll(fixedNodes);
+        List<NodeName> others = new ArrayList<>(loads.eligibleNodes());
+        others.removeAll(fixedNodes);
+        others.removeAll(favoured);
+        others.sort(loads.byReplicaCount());
+        for (int remaining = Math.min(count, favoured.size() + others.size()); remaining > 0; remaining--) {
             NodeName next = Stream.concat(
-                            preferredCandidates.stream(),
-                            otherCandidates.stream()
-                                    .filter(node -> preferredCandidates.isEmpty() || mayDisplaceReplica(loads, node)))
+                            favoured.stream(),
+                            others.stream().filter(node -> favoured.isEmpty() || mayDisplace(loads, node)))
                     .min(Comparator.comparingInt(
                             node -> countInSameZone(loads, node, selected))) // the first wins a tie
                     .orElseThrow();
             selected.add(next);
-            preferredCandidates.remove(next);
-            otherCandidates.remove(next);
+            favoured.remove(next);
+            others.remove(next);
         }
         return selected.subList(fixedNodes.size(), selected.size());
     }
@@ -49,7 +46,7 @@ final class ZoneAwareSelector {
      * Whether the node may displace an existing replica. A new node has not announced its zone yet, and a draining one
      * is about to stop.
      */
-    private static boolean mayDisplaceReplica(PlannedLoads loads, NodeName node) {
+    private static boolean mayDisplace(PlannedLoads loads, NodeName node) {
         return loads.zone(node) != null && !loads.isDraining(node);
     }
 
@@ -58,8 +55,8 @@ final class ZoneAwareSelector {
         String zone = loads.zone(node);
         int count = 0;
         if (zone != null) {
-            for (NodeName each : others) {
-                count += zone.equals(loads.zone(each)) ? 1 : 0;
+            for (NodeName other : others) {
+                count += zone.equals(loads.zone(other)) ? 1 : 0;
             }
         }
         return count;

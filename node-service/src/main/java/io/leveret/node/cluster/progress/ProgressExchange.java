@@ -59,7 +59,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private final RatisMetadataStore store;
     private final AppliedLog log;
     private final LongSupplier journalPosition;
-    private final Path dataDirectory;
+    private final Path dataDir;
     private final NodeClock clock;
     private final PeerRequests requests;
     private final boolean wasEnabledAtStart;
@@ -93,7 +93,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     public ProgressExchange(
             RatisMetadataStore store,
             LongSupplier journalPosition,
-            Path dataDirectory,
+            Path dataDir,
             PeerTransport transport,
             SerialExecutor executor,
             NodeClock clock)
@@ -101,10 +101,10 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         this.store = store;
         this.log = new AppliedLog(store);
         this.journalPosition = journalPosition;
-        this.dataDirectory = dataDirectory;
+        this.dataDir = dataDir;
         this.clock = clock;
-        wasEnabledAtStart = new FeatureFile(dataDirectory).read().contains(Feature.DISK_RECOVERY.flag());
-        persisted = ProgressFile.read(dataDirectory);
+        wasEnabledAtStart = new FeatureFile(dataDir).read().contains(Feature.DISK_RECOVERY.flag());
+        persisted = ProgressFile.read(dataDir);
         peerMarks = new HashMap<>(persisted.peerMarks());
         unconfirmed = new ArrayList<>(persisted.unconfirmed());
         localMark = new ProgressMark(store.boot(), 0);
@@ -163,9 +163,9 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     }
 
     private void wakeWorker() {
-        Worker currentWorker = worker;
-        if (currentWorker != null) {
-            currentWorker.wakeUp();
+        Worker current = worker;
+        if (current != null) {
+            current.wakeUp();
         }
     }
 
@@ -178,15 +178,14 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         if (isRoundInFlight) {
             return Worker.UNTIL_WOKEN;
         }
-        long delayNanos =
-                isRoundRequested ? 0 : lastRoundNanos + (isBusy ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS) - now;
-        if (delayNanos <= 0) {
+        long delay = isRoundRequested ? 0 : lastRoundNanos + (isBusy ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS) - now;
+        if (delay <= 0) {
             lastRoundNanos = now;
             isBusy = false;
             isRoundRequested = false;
             startRound();
         }
-        return delayNanos;
+        return delay;
     }
 
     /**
@@ -201,12 +200,10 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         AppliedEntry entry = log.entryAt(index);
         boolean isSameBurst = sampledIndex >= 0 && now - sampledAt < BUSY_INTERVAL_NANOS;
         if (entry != null && !unconfirmed.contains(entry)) {
-            int lastIndex = unconfirmed.size() - 1;
-            if (lastIndex == MAX_UNCONFIRMED
-                    || (isSameBurst
-                            && lastIndex > 0
-                            && unconfirmed.get(lastIndex).index() == sampledIndex)) {
-                unconfirmed.remove(lastIndex);
+            int last = unconfirmed.size() - 1;
+            if (last == MAX_UNCONFIRMED
+                    || (isSameBurst && last > 0 && unconfirmed.get(last).index() == sampledIndex)) {
+                unconfirmed.remove(last);
             }
             unconfirmed.add(entry);
         }
@@ -222,11 +219,11 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         List<CompletableFuture<Boolean>> waiters = List.copyOf(finalRoundWaiters);
         finalRoundWaiters.clear();
         ClusterImage image = store.cluster();
-        Set<NodeName> peerNodes = new HashSet<>(store.voters());
-        peerNodes.addAll(image.addresses().keySet());
-        peerNodes.remove(store.localNode());
+        Set<NodeName> peers = new HashSet<>(store.voters());
+        peers.addAll(image.addresses().keySet());
+        peers.remove(store.localNode());
         boolean isEnabled = wasEnabledAtStart || new FeatureFlags(image).isEnabled(Feature.DISK_RECOVERY);
-        if (!isEnabled || peerNodes.isEmpty()) {
+        if (!isEnabled || peers.isEmpty()) {
             // Without a log the voters are not known yet.
             finishRound(
                     entries,
@@ -241,7 +238,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         ProgressFile.write(request, entries);
         isRoundInFlight = true;
         comparison.startRound();
-        CompletableFuture.allOf(peerNodes.stream()
+        CompletableFuture.allOf(peers.stream()
                         .map(node -> requests.request(
                                         node, ByteBuffer.wrap(request.toByteArray()), RESPONSE_TIMEOUT_NANOS)
                                 .thenAccept(response -> runOnWorker(() -> onResponse(node, response)))
@@ -340,16 +337,16 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private void save() throws IOException {
         ProgressFile current = new ProgressFile(localMark, Map.copyOf(peerMarks), List.copyOf(unconfirmed));
         if (!current.equals(persisted)) {
-            current.write(dataDirectory);
+            current.write(dataDir);
             persisted = current;
         }
     }
 
     @Override
     public void close() {
-        Worker currentWorker = worker;
-        if (currentWorker != null) {
-            currentWorker.close();
+        Worker current = worker;
+        if (current != null) {
+            current.close();
         }
     }
 }

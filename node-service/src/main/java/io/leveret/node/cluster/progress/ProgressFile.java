@@ -30,23 +30,23 @@ public record ProgressFile(
     private static final int VERSION = 1;
     private static final ProgressFile NONE = new ProgressFile(ProgressMark.NONE, Map.of(), List.of());
 
-    private static AtomicFile file(Path dataDirectory) {
-        return new AtomicFile(MetadataDirectory.resolve(dataDirectory).resolve("progress"));
+    private static AtomicFile file(Path dataDir) {
+        return new AtomicFile(MetadataDirectory.resolve(dataDir).resolve("progress"));
     }
 
     /** Treats a corrupt file as missing. That is safe, as the peers then consider the directory rolled back. */
-    public static ProgressFile read(Path dataDirectory) throws IOException {
+    public static ProgressFile read(Path dataDir) throws IOException {
         try {
-            return file(dataDirectory)
+            return file(dataDir)
                     .read()
                     .map(RecordReader::ofChecksummed)
                     .map(ProgressFile::decode)
                     .orElse(NONE);
         } catch (CodecException e) {
-            FormatVersionCheck.throwIfUnknownFormat(file(dataDirectory), e);
+            FormatVersionCheck.throwIfUnknownFormat(file(dataDir), e);
             LOG.warn(
                     "ignoring the corrupt file 'progress' in {}: {}",
-                    MetadataDirectory.resolve(dataDirectory),
+                    MetadataDirectory.resolve(dataDir),
                     e.getMessage());
             return NONE;
         }
@@ -75,7 +75,7 @@ public record ProgressFile(
         entries.forEach(entry -> entry.write(out));
     }
 
-    void write(Path dataDirectory) throws IOException {
+    void write(Path dataDir) throws IOException {
         RecordWriter out = new RecordWriter();
         out.putByte(VERSION);
         localMark.write(out);
@@ -85,7 +85,7 @@ public record ProgressFile(
             mark.write(out);
         });
         write(out, unconfirmed);
-        file(dataDirectory).write(out.finishWithChecksum());
+        file(dataDir).write(out.finishWithChecksum());
     }
 
     /**

@@ -31,13 +31,13 @@ public final class BootCheck {
         if (recorded == null || recorded.boot() < identity.boot()) {
             return;
         }
-        boolean isStaleDirectory = hadLog || recorded.storeId().equals(identity.storeId());
-        if (isStaleDirectory) {
+        boolean isStale = hadLog || recorded.storeId().equals(identity.storeId());
+        if (isStale) {
             settings.files().markOutdated();
         }
         identity.raiseBootAbove(recorded.boot());
         throw new BootTooLowException(
-                isStaleDirectory
+                isStale
                         ? settings.node() + " has a stale data directory: the node has run without it since."
                                 + " The volume was unmounted, or restored from an old copy"
                         : "this node has a new data directory and its clock is behind, so its boot number was too low");

@@ -48,26 +48,26 @@ final class ElectionPolicy {
 
     /** Pauses or resumes elections as needed. Called whenever the voters may have changed. */
     void updateEligibility() {
-        RaftServer.Division localDivision = division;
-        if (localDivision == null || isElectionEnabled == isEligible(localDivision)) {
+        RaftServer.Division current = division;
+        if (current == null || isElectionEnabled == isEligible(current)) {
             return;
         }
         // Ratis changes its role under this lock.
-        synchronized (localDivision) {
-            isElectionEnabled = isEligible(localDivision);
-            RatisInternals.pauseElections(localDivision, !isElectionEnabled);
+        synchronized (current) {
+            isElectionEnabled = isEligible(current);
+            RatisInternals.pauseElections(current, !isElectionEnabled);
             if (isElectionEnabled
-                    && localDivision.getInfo().isCandidate()
-                    && localDivision.getInfo().isAlive()) {
-                RatisInternals.becomeFollower(localDivision);
+                    && current.getInfo().isCandidate()
+                    && current.getInfo().isAlive()) {
+                RatisInternals.becomeFollower(current);
             }
         }
     }
 
-    private boolean isEligible(RaftServer.Division localDivision) {
+    private boolean isEligible(RaftServer.Division current) {
         return !isLearner
-                && localDivision.getRaftConf().getCurrentPeers().stream()
-                        .anyMatch(each -> each.getId().equals(localDivision.getId()));
+                && current.getRaftConf().getCurrentPeers().stream()
+                        .anyMatch(peer -> peer.getId().equals(current.getId()));
     }
 
     /**
@@ -75,25 +75,22 @@ final class ElectionPolicy {
      * transfer.
      */
     void startElectionNow() {
-        RaftServer.Division localDivision = division;
-        RaftPeerId leader =
-                localDivision == null ? null : localDivision.getInfo().getLeaderId();
-        TermIndex lastEntry =
-                localDivision == null ? null : localDivision.getRaftLog().getLastEntryTermIndex();
-        if (localDivision == null || leader == null || lastEntry == null || !isElectionEnabled) {
+        RaftServer.Division current = division;
+        RaftPeerId leader = current == null ? null : current.getInfo().getLeaderId();
+        TermIndex lastEntry = current == null ? null : current.getRaftLog().getLastEntryTermIndex();
+        if (current == null || leader == null || lastEntry == null || !isElectionEnabled) {
             return;
         }
-        RaftRpcRequestProto requestFromLeader = RaftRpcRequestProto.newBuilder()
+        RaftRpcRequestProto request = RaftRpcRequestProto.newBuilder()
                 .setRequestorId(leader.toByteString())
-                .setReplyId(localDivision.getId().toByteString())
+                .setReplyId(current.getId().toByteString())
                 .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                        .setId(localDivision.getMemberId().getGroupId().toByteString()))
+                        .setId(current.getMemberId().getGroupId().toByteString()))
                 .build();
         try {
-            boolean isAccepted = localDivision
-                    .getRaftServer()
+            boolean isAccepted = current.getRaftServer()
                     .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                            .setServerRequest(requestFromLeader)
+                            .setServerRequest(request)
                             .setLeaderLastEntry(lastEntry.toProto())
                             .build())
                     .getServerReply()

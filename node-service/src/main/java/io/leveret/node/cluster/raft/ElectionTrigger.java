@@ -32,7 +32,7 @@ final class ElectionTrigger implements AutoCloseable {
     private final Queue<NodeName> exitedNodes = new ConcurrentLinkedQueue<>();
     private final EarlyElectionTimer earlyElection = new EarlyElectionTimer();
     private final PreVoteRequester preVotes = new PreVoteRequester();
-    private volatile boolean isSilenceDetectionEnabled;
+    private volatile boolean detectsSilence;
     private @Nullable PreVoteState preVoteState;
     /** The earliest time at which the leader can have been silent for the timeout. */
     private long nextCheckAt;
@@ -60,7 +60,7 @@ final class ElectionTrigger implements AutoCloseable {
 
     /** Enables silence detection. Otherwise only Ratis's own timer detects a silent leader. */
     void enableSilenceDetection() {
-        isSilenceDetectionEnabled = true;
+        detectsSilence = true;
     }
 
     void onProcessExited(NodeName node) {
@@ -74,7 +74,7 @@ final class ElectionTrigger implements AutoCloseable {
             earlyElection.onProcessExited(node, now);
         }
         RaftPeerId leader = raft.leader();
-        long delayNanos = isSilenceDetectionEnabled ? checkSilence(leader, now) : Long.MAX_VALUE;
+        long delayNanos = detectsSilence ? checkSilence(leader, now) : Long.MAX_VALUE;
         NodeName leaderName = leader == null ? null : new NodeName(leader.toString());
         if (earlyElection.isPending() && earlyElection.checkDue(now, self, leaderName, voters.get())) {
             raft.electionPolicy().startElectionNow();
@@ -86,17 +86,17 @@ final class ElectionTrigger implements AutoCloseable {
         if (nextCheckAt - now > 0) {
             return nextCheckAt - now;
         }
-        RaftServer.Division localDivision = raft.division();
-        long remainingNanos = localDivision == null
+        RaftServer.Division division = raft.division();
+        long remainingNanos = division == null
                 ? timeout.toNanos()
-                : timeout.minus(PreVoteRequester.leaderSilence(localDivision)).toNanos();
-        if (localDivision == null || leader == null || remainingNanos > 0) {
+                : timeout.minus(PreVoteRequester.leaderSilence(division)).toNanos();
+        if (division == null || leader == null || remainingNanos > 0) {
             return resetAndScheduleCheck(remainingNanos, now);
         }
         PreVoteState current = preVoteState;
         if (current == null || !current.leader.equals(leader)) {
             long votersAhead = raft.currentVoters().stream()
-                    .filter(each -> each.getId().toString().compareTo(self.value()) < 0)
+                    .filter(voter -> voter.getId().toString().compareTo(self.value()) < 0)
                     .count();
             current = new PreVoteState(leader, now + RETRY_NANOS + votersAhead * STAGGER_NANOS);
             preVoteState = current;
@@ -107,7 +107,7 @@ final class ElectionTrigger implements AutoCloseable {
         }
         if (current.round.isDone() && now - current.nextRoundAt >= 0) {
             current.nextRoundAt = now + RETRY_NANOS;
-            current.round = preVotes.requestPreVotes(localDivision, leader, current.grantedVoters);
+            current.round = preVotes.requestPreVotes(division, leader, current.grantedVoters);
             current.round.thenRun(wakeWorker);
         }
         return current.nextRoundAt - now > 0 ? current.nextRoundAt - now : RETRY_NANOS;

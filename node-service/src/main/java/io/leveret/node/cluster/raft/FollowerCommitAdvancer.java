@@ -35,21 +35,21 @@ final class FollowerCommitAdvancer {
     }
 
     /** Returns the last entry that this node has applied. */
-    LogPosition applied() {
+    LogPosition lastApplied() {
         return lastApplied;
     }
 
     /** Records that an entry has been applied and its listeners have been notified. */
-    void applied(LogPosition position) {
+    void onApplied(LogPosition position) {
         lastApplied = position;
-        completeAppliedWaiters();
+        completeWaiters();
     }
 
     /** Completes when this node has applied the entry. Fails under the same conditions as a barrier read. */
     CompletableFuture<@Nullable Void> whenApplied(LogPosition position, long now) {
         Waiter waiter = new Waiter(position, now + FALLBACK_DELAY_NANOS, new CompletableFuture<>());
         waiters.add(waiter);
-        completeAppliedWaiters();
+        completeWaiters();
         onLogWritten();
         if (isClosed) {
             close();
@@ -57,7 +57,7 @@ final class FollowerCommitAdvancer {
         return waiter.future();
     }
 
-    private void completeAppliedWaiters() {
+    private void completeWaiters() {
         LogPosition current = lastApplied;
         for (Waiter waiter : waiters) {
             if (waiter.position().generation() == current.generation()

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class ForceBoot {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBoot.class);
 
-    private static final String SAVED_IMAGES_DIRECTORY = "forced-with";
+    private static final String IMAGES_DIR = "forced-with";
 
     private ForceBoot() {}
 
@@ -59,21 +59,21 @@ public final class ForceBoot {
             throw new IOException(
                     "cannot force_boot: this node has no metadata. Run it on a node that has the cluster's data");
         }
-        Set<NodeName> allRemovedNodes = new TreeSet<>(removedNodes);
-        allRemovedNodes.addAll(nodesToRemove(settings));
-        settings.files().requestForcedBoot(allRemovedNodes);
+        Set<NodeName> allRemoved = new TreeSet<>(removedNodes);
+        allRemoved.addAll(nodesToRemove(settings));
+        settings.files().requestForcedBoot(allRemoved);
         completePreparation(settings);
     }
 
     /** Returns the metadata that a forced boot would start with, excluding the nodes that it will remove. */
     public static ClusterImage preview(MetadataSettings settings) throws IOException {
         ClusterImage image = StoredLog.readImage(settings.logDirectory());
-        for (NodeName each : nodesToRemove(settings)) {
-            ClusterNode node = image.node(each);
+        for (NodeName name : nodesToRemove(settings)) {
+            ClusterNode node = image.node(name);
             if (node != null) {
-                image = image.apply(image.index() + 1, new ClusterCommand.NodeDown(each, node.boot()))
+                image = image.apply(image.index() + 1, new ClusterCommand.NodeDown(name, node.boot()))
                         .image();
-                image = image.apply(image.index() + 1, new ClusterCommand.ForgetNode(each))
+                image = image.apply(image.index() + 1, new ClusterCommand.ForgetNode(name))
                         .image();
             }
         }
@@ -98,7 +98,7 @@ public final class ForceBoot {
                                 .map(ref -> new Line(
                                         ref, QueueOutcome.MERGING, messageCounts.getOrDefault(ref.replica(), 0L), 0))
                                 .toList())
-                .write(settings.folder());
+                .write(settings.dir());
         settings.files().retireLog(settings.groupDirectory(settings.readState().generation()));
         settings.files().adoptGeneration(survivor.generation());
     }
@@ -109,9 +109,8 @@ public final class ForceBoot {
      *
      * @return the saved image, which is that of the first attempt if the boot was interrupted
      */
-    public static ClusterImage saveInitialImage(Path directory, ClusterImage image) throws IOException {
-        Path file = FileTree.createDirectories(directory.resolve(SAVED_IMAGES_DIRECTORY))
-                .resolve(image.generation() + ".image");
+    public static ClusterImage saveInitialImage(Path dir, ClusterImage image) throws IOException {
+        Path file = FileTree.createDirectories(dir.resolve(IMAGES_DIR)).resolve(image.generation() + ".image");
         if (!FileTree.exists(file)) {
             new AtomicFile(file).write(SnapshotCodec.encode(image));
         }
@@ -119,9 +118,9 @@ public final class ForceBoot {
     }
 
     /** Returns the replicas that another node had at the time of this node's forced boots. */
-    public static List<MajorityReport.ReplicaRef> formerReplicas(Path directory, NodeName node) throws IOException {
+    public static List<MajorityReport.ReplicaRef> formerReplicas(Path dir, NodeName node) throws IOException {
         Set<MajorityReport.ReplicaRef> replicas = new LinkedHashSet<>();
-        for (Path path : FileTree.list(directory.resolve(SAVED_IMAGES_DIRECTORY))) {
+        for (Path path : FileTree.list(dir.resolve(IMAGES_DIR))) {
             if (path.toString().endsWith(".image")) {
                 replicas.addAll(MajorityReport.ReplicaRef.allOnNode(node, readImage(path)));
             }
@@ -130,8 +129,8 @@ public final class ForceBoot {
     }
 
     /** Deletes the images behind {@link #formerReplicas}, once all nodes have rejoined or been removed. */
-    public static void deleteSavedImages(Path directory) throws IOException {
-        FileTree.delete(directory.resolve(SAVED_IMAGES_DIRECTORY));
+    public static void deleteSavedImages(Path dir) throws IOException {
+        FileTree.delete(dir.resolve(IMAGES_DIR));
     }
 
     private static ClusterImage readImage(Path file) throws IOException {
@@ -153,45 +152,43 @@ public final class ForceBoot {
             settings.files().restoreRetiredLog(previousGroup);
             makeSoleVoter(settings, previousGroup);
             Files.move(previousGroup, settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
-            AtomicFile.fsyncDirectory(settings.folder());
+            AtomicFile.fsyncDirectory(settings.dir());
         }
     }
 
     /** Returns the number of voters in a closed group. During a configuration change, returns the lower count. */
-    public static int countVoters(Path groupDirectory) throws IOException {
-        RaftConfigurationProto configuration =
-                lastConfigurationEntry(groupDirectory).getConfigurationEntry();
-        return configuration.getOldPeersCount() == 0
-                ? configuration.getPeersCount()
-                : Math.min(configuration.getPeersCount(), configuration.getOldPeersCount());
+    public static int countVoters(Path groupDir) throws IOException {
+        RaftConfigurationProto config = lastConfigEntry(groupDir).getConfigurationEntry();
+        return config.getOldPeersCount() == 0
+                ? config.getPeersCount()
+                : Math.min(config.getPeersCount(), config.getOldPeersCount());
     }
 
-    private static LogEntryProto lastConfigurationEntry(Path groupDirectory) throws IOException {
-        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configurationFile(groupDirectory)))
-        };
+    private static LogEntryProto lastConfigEntry(Path groupDir) throws IOException {
+        LogEntryProto[] last = {LogEntryProto.parseFrom(Files.readAllBytes(StoredLog.configurationFile(groupDir)))};
         // A configuration change takes effect once it is in the log, but the file contains only applied changes.
-        StoredLog.forEach(groupDirectory, each -> {
-            if (each.hasConfigurationEntry() && each.getIndex() > last[0].getIndex()) {
-                last[0] = each;
+        StoredLog.forEach(groupDir, entry -> {
+            if (entry.hasConfigurationEntry() && entry.getIndex() > last[0].getIndex()) {
+                last[0] = entry;
             }
         });
         return last[0];
     }
 
     /** Makes this node the only voter of a closed group. */
-    static void makeSoleVoter(MetadataSettings settings, Path groupDirectory) throws IOException {
-        LogEntryProto entry = lastConfigurationEntry(groupDirectory);
-        RaftConfigurationProto configuration = entry.getConfigurationEntry();
+    static void makeSoleVoter(MetadataSettings settings, Path groupDir) throws IOException {
+        LogEntryProto entry = lastConfigEntry(groupDir);
+        RaftConfigurationProto config = entry.getConfigurationEntry();
         RaftPeerProto peer = LocalRaftServer.toRaftPeer(settings.localVoter()).getRaftPeerProto();
-        if (configuration.getOldPeersCount() == 0
-                && configuration.getPeersCount() == 1
-                && configuration.getPeers(0).getId().equals(peer.getId())) {
+        if (config.getOldPeersCount() == 0
+                && config.getPeersCount() == 1
+                && config.getPeers(0).getId().equals(peer.getId())) {
             return;
         }
         LogEntryProto soleVoterEntry = LogEntryProto.newBuilder(entry)
                 .setIndex(entry.getIndex() + 1)
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(peer))
                 .build();
-        new AtomicFile(StoredLog.configurationFile(groupDirectory)).write(soleVoterEntry.toByteArray());
+        new AtomicFile(StoredLog.configurationFile(groupDir)).write(soleVoterEntry.toByteArray());
     }
 }

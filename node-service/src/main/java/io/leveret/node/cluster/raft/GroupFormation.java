@@ -53,7 +53,7 @@ final class GroupFormation {
     private boolean isComplete;
     private boolean isRecorded;
     private boolean isNoLeaderLogged;
-    private final Set<RaftPeerId> loggedForeignPeers = new HashSet<>();
+    private final Set<RaftPeerId> foreignPeers = new HashSet<>();
     private List<String> lastUnreachable = List.of();
 
     GroupFormation(MetadataSettings settings, MemberState state, LocalRaftServer raft) {
@@ -125,7 +125,7 @@ final class GroupFormation {
         } else if (!anyPeerUnreachable && initialStage == Stage.LOST) {
             throw new IOException(
                     "the metadata of this node was corrupt, and no other node has any. Restore the directory "
-                            + settings.folder() + " of one node from a backup");
+                            + settings.dir() + " of one node from a backup");
         } else if (!anyPeerUnreachable && initialStage == Stage.NEW) {
             LOG.info("no initial member has metadata: all of them form a new cluster");
             startGroup(JoinState.WITH_VOTERS);
@@ -147,10 +147,10 @@ final class GroupFormation {
         }
     }
 
-    private void startGroup(JoinState entry) throws IOException {
-        files.writeEntry(entry);
-        raft.addGroup(entry == JoinState.WITH_VOTERS);
-        AtomicFile.fsyncDirectory(settings.folder());
+    private void startGroup(JoinState joinState) throws IOException {
+        files.writeJoinState(joinState);
+        raft.addGroup(joinState == JoinState.WITH_VOTERS);
+        AtomicFile.fsyncDirectory(settings.dir());
         isGroupStarted = true;
     }
 
@@ -210,7 +210,7 @@ final class GroupFormation {
      * votes twice.
      */
     private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
-        if (view.containsWithOtherAddress(raft.selfPeer())) {
+        if (view.hasOldAddress(raft.selfPeer())) {
             return raft.self();
         }
         return files.readRenameRequest()
@@ -239,7 +239,7 @@ final class GroupFormation {
     void markJoinedIfRecorded(ClusterImage image) {
         try {
             if (!isRecorded && image.isMember(settings.node())) {
-                files.writeEntry(JoinState.JOINED);
+                files.writeJoinState(JoinState.JOINED);
                 isRecorded = true;
             }
         } catch (IOException e) {
@@ -258,7 +258,7 @@ final class GroupFormation {
         if (view == null) {
             return false;
         }
-        if (view.containsWithOtherAddress(raft.selfPeer())) {
+        if (view.hasOldAddress(raft.selfPeer())) {
             restartJoin("its address has changed");
         } else if (!view.contains(raft.self())) {
             if (isRecorded) {
@@ -272,7 +272,7 @@ final class GroupFormation {
     private void restartJoin(String reason) {
         LOG.warn("this node rejoins the Raft group with its data, because {}", reason);
         try {
-            files.writeEntry(JoinState.EMPTY);
+            files.writeJoinState(JoinState.EMPTY);
             isRecorded = false;
             isComplete = false;
         } catch (IOException e) {
@@ -297,17 +297,17 @@ final class GroupFormation {
     /** The Raft leader and the voters, according to the leader. */
     private record LeaderView(RaftPeerId leader, List<RaftPeer> voters) {
         boolean contains(RaftPeerId node) {
-            return voters.stream().anyMatch(each -> each.getId().equals(node));
+            return voters.stream().anyMatch(voter -> voter.getId().equals(node));
         }
 
-        boolean containsWithOtherAddress(RaftPeer node) {
+        boolean hasOldAddress(RaftPeer node) {
             return voters.stream()
-                    .anyMatch(each -> each.getId().equals(node.getId())
-                            && !each.getAddress().equals(node.getAddress()));
+                    .anyMatch(voter -> voter.getId().equals(node.getId())
+                            && !voter.getAddress().equals(node.getAddress()));
         }
 
         List<RaftPeer> without(RaftPeerId node) {
-            return voters.stream().filter(each -> !each.getId().equals(node)).toList();
+            return voters.stream().filter(voter -> !voter.getId().equals(node)).toList();
         }
     }
 
@@ -323,18 +323,18 @@ final class GroupFormation {
 
     /** Finds the leader, even among nodes that are not in the initial list. Returns null if there is none. */
     private @Nullable LeaderView findLeaderView() {
-        Deque<RaftPeer> pendingPeers = new ArrayDeque<>(raft.otherInitialVoters());
-        pendingPeers.addAll(raft.currentVoters());
-        Set<RaftPeerId> queriedPeers = new HashSet<>(Set.of(raft.self()));
-        for (RaftPeer peer = pendingPeers.poll(); peer != null; peer = pendingPeers.poll()) {
+        Deque<RaftPeer> pending = new ArrayDeque<>(raft.otherInitialVoters());
+        pending.addAll(raft.currentVoters());
+        Set<RaftPeerId> queried = new HashSet<>(Set.of(raft.self()));
+        for (RaftPeer peer = pending.poll(); peer != null; peer = pending.poll()) {
             raft.adminClient().addPeers(List.of(peer));
-            GroupInfoReply reply = queriedPeers.add(peer.getId()) ? queryGroupInfo(peer.getId()) : null;
+            GroupInfoReply reply = queried.add(peer.getId()) ? queryGroupInfo(peer.getId()) : null;
             if (reply != null) {
                 List<RaftPeer> current = List.copyOf(reply.getGroup().getPeers());
                 if (reply.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
                     return new LeaderView(peer.getId(), current);
                 }
-                pendingPeers.addAll(current);
+                pending.addAll(current);
             }
         }
         return null;
@@ -345,7 +345,7 @@ final class GroupFormation {
             return raft.adminClient().getGroupInfo(peer);
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains(RaftAuthInterceptor.REFUSAL_MESSAGE)
-                    && loggedForeignPeers.add(peer)) {
+                    && foreignPeers.add(peer)) {
                 LOG.warn(
                         "{} belongs to another cluster than this node, or has a different cluster secret."
                                 + " Reset the one that is in the wrong cluster, and let it join",

@@ -68,7 +68,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     private final InetSocketAddress listenAddress;
     private final RaftClientRpc rpc;
     private final ClientId clientId = ClientId.randomId();
-    private final AtomicLong callIdCounter = new AtomicLong();
+    private final AtomicLong callIds = new AtomicLong();
     private final List<RaftPeer> initialVoters;
     private final ElectionPolicy electionPolicy = new ElectionPolicy();
     private final RaftAddressUpdater addressUpdater = new RaftAddressUpdater();
@@ -91,31 +91,31 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                 settings.listenAddress(), settings.localVoter().port());
         initialVoters =
                 settings.voters().stream().map(LocalRaftServer::toRaftPeer).toList();
-        Parameters parameters = buildParameters(settings, onResponse);
+        Parameters params = buildParameters(settings, onResponse);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
                 .setProperties(properties)
-                .setParameters(parameters)
+                .setParameters(params)
                 .setStateMachineRegistry(stateMachines);
         if (state.stage() == Stage.VOTER || state.stage() == Stage.LEARNER) {
             // The stored configuration replaces this one as soon as the group has agreed on one.
             builder.setGroup(buildGroup(state.stage() == Stage.VOTER)).setOption(RaftStorage.StartupOption.RECOVER);
         }
         server = builder.build();
-        rpc = new GrpcFactory(parameters).newRaftClientRpc(clientId, properties);
+        rpc = new GrpcFactory(params).newRaftClientRpc(clientId, properties);
         rpc.addRaftPeers(initialVoters);
         addressUpdater.attach(server, rpc);
         adminClient = new RaftAdminClient(
                 rpc,
                 clientId,
-                callIdCounter,
+                callIds,
                 () -> groupId,
-                each -> MetadataSettings.groupId(settings.clusterName(), each));
+                generation -> MetadataSettings.groupId(settings.clusterName(), generation));
     }
 
     private Parameters buildParameters(MetadataSettings settings, Runnable onResponse) {
-        Parameters parameters = new Parameters();
-        RaftAuthInterceptor guard = new RaftAuthInterceptor(
+        Parameters params = new Parameters();
+        RaftAuthInterceptor interceptor = new RaftAuthInterceptor(
                 MetadataSettings.groupId(settings.clusterName(), 0),
                 () -> {
                     electionPolicy.updateEligibility();
@@ -125,13 +125,13 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                 this::onRequest);
         TlsMaterial tls = settings.tls();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
+                params,
                 (server, services) ->
-                        (tls == null ? server : server.sslContext(RaftTls.serverContext(tls))).intercept(guard));
+                        (tls == null ? server : server.sslContext(RaftTls.serverContext(tls))).intercept(interceptor));
         if (tls != null) {
-            GrpcConfigKeys.TLS.setConf(parameters, RaftTls.clientConfig(tls));
+            GrpcConfigKeys.TLS.setConf(params, RaftTls.clientConfig(tls));
         }
-        return parameters;
+        return params;
     }
 
     private void onRequest(Object request) {
@@ -257,8 +257,9 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return division != null
                 && division.getInfo().isLeader()
                 && division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                        .anyMatch(each -> each.getLastRpcElapsedTimeMs() < maxAge.toMillis()
-                                && peer.equals(RaftPeerId.valueOf(each.getId().getId())));
+                        .anyMatch(follower -> follower.getLastRpcElapsedTimeMs() < maxAge.toMillis()
+                                && peer.equals(
+                                        RaftPeerId.valueOf(follower.getId().getId())));
     }
 
     /** Replaces the connections to a peer. In-flight requests fail, and are resent on the new connections. */
@@ -312,7 +313,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                 .setClientId(clientId)
                 .setServerId(target)
                 .setGroupId(groupId)
-                .setCallId(callIdCounter.incrementAndGet())
+                .setCallId(callIds.incrementAndGet())
                 .setType(type);
     }
 
@@ -327,7 +328,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     /** Adds this node to the group, with an empty log. */
     void addGroup(boolean isMember) throws IOException {
         server.groupManagement(
-                GroupManagementRequest.newAdd(clientId, self, callIdCounter.incrementAndGet(), buildGroup(isMember)));
+                GroupManagementRequest.newAdd(clientId, self, callIds.incrementAndGet(), buildGroup(isMember)));
         electionPolicy.start(division());
     }
 
@@ -339,12 +340,12 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     CompletableFuture<Boolean> removeVoter(RaftPeerId voter) {
         List<RaftPeer> current = List.copyOf(currentVoters());
         List<RaftPeer> remaining =
-                current.stream().filter(each -> !each.getId().equals(voter)).toList();
+                current.stream().filter(peer -> !peer.getId().equals(voter)).toList();
         if (remaining.size() == current.size()) {
             return CompletableFuture.completedFuture(true);
         }
         try {
-            return server.setConfigurationAsync(adminClient.newConfigurationRequest(self, current, remaining))
+            return server.setConfigurationAsync(adminClient.newConfigRequest(self, current, remaining))
                     .handle((reply, failure) -> failure == null && reply.isSuccess());
         } catch (IOException e) {
             return CompletableFuture.completedFuture(false);
@@ -353,14 +354,14 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
 
     RaftPeer selfPeer() {
         return initialVoters.stream()
-                .filter(each -> each.getId().equals(self))
+                .filter(peer -> peer.getId().equals(self))
                 .findFirst()
                 .orElseThrow();
     }
 
     List<RaftPeer> otherInitialVoters() {
         List<RaftPeer> others = new ArrayList<>(initialVoters);
-        others.removeIf(each -> each.getId().equals(self));
+        others.removeIf(peer -> peer.getId().equals(self));
         return others;
     }
 
@@ -374,7 +375,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     boolean stepDown(long nowNanos) {
         List<RaftPeerId> others = currentVoters().stream()
                 .map(RaftPeer::getId)
-                .filter(each -> !each.equals(self))
+                .filter(id -> !id.equals(self))
                 .toList();
         int successorIndex = stepDownCount % (others.size() + 1);
         // Without a successor this node becomes a follower, and may be elected again.
@@ -393,7 +394,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
                     clientId,
                     self,
                     groupId,
-                    callIdCounter.incrementAndGet(),
+                    callIds.incrementAndGet(),
                     successor,
                     RaftAdminClient.STEP_DOWN_TIMEOUT_MILLIS));
         } catch (IOException e) {
@@ -417,7 +418,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     /** Takes a snapshot immediately. */
     CompletableFuture<RaftClientReply> takeSnapshot() {
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
-                clientId, self, groupId, callIdCounter.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS));
+                clientId, self, groupId, callIds.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS));
     }
 
     @Override

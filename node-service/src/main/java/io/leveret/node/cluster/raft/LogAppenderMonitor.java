@@ -27,12 +27,12 @@ final class LogAppenderMonitor {
     }
 
     private static boolean lacksAppender(RaftServer.Division division) {
-        Set<RaftPeerId> servedFollowers = RatisInternals.appenders(division)
+        Set<RaftPeerId> served = RatisInternals.appenders(division)
                 .filter(each -> each.isRunning() && !each.getLeaderState().isFollowerBootstrapping(each.getFollower()))
                 .map(LogAppender::getFollowerId)
                 .collect(Collectors.toSet());
         return division.getRaftConf().getCurrentPeers().stream()
-                .anyMatch(each -> !each.getId().equals(division.getId()) && !servedFollowers.contains(each.getId()));
+                .anyMatch(each -> !each.getId().equals(division.getId()) && !served.contains(each.getId()));
     }
 
     /**
@@ -50,14 +50,14 @@ final class LogAppenderMonitor {
             return;
         }
         RatisInternals.appenders(division)
-                .filter(each -> each instanceof LogAppenderBase baseAppender && !baseAppender.hasPendingDataRequests())
-                .filter(each -> each.getFollower().getMatchIndex() < lastIndex
+                .filter(appender -> appender instanceof LogAppenderBase base && !base.hasPendingDataRequests())
+                .filter(appender -> appender.getFollower().getMatchIndex() < lastIndex
                         && division.getRaftLog().getLastCommittedIndex() < lastIndex)
-                .forEach(each -> {
-                    if (each.getFollower().getNextIndex() > lastIndex) {
-                        RatisInternals.setNextIndex(each, lastIndex);
+                .forEach(appender -> {
+                    if (appender.getFollower().getNextIndex() > lastIndex) {
+                        RatisInternals.setNextIndex(appender, lastIndex);
                     }
-                    each.notifyLogAppender();
+                    appender.notifyLogAppender();
                 });
     }
 
@@ -67,6 +67,6 @@ final class LogAppenderMonitor {
      */
     static boolean hasLearner(RaftServer.Division division) {
         return RatisInternals.appenders(division)
-                .anyMatch(each -> division.getRaftConf().getPeer(each.getFollowerId()) == null);
+                .anyMatch(appender -> division.getRaftConf().getPeer(appender.getFollowerId()) == null);
     }
 }

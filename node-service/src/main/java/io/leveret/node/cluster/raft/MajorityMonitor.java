@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MajorityMonitor {
     private final LocalRaftServer raft;
-    private final BarrierReads barrierReads;
-    private final MajorityState majorityState;
+    private final BarrierReads reads;
+    private final MajorityState state;
     private final BooleanSupplier onCaughtUp;
     private final List<MajorityListener> listeners = new CopyOnWriteArrayList<>();
     private @Nullable CompletableFuture<@Nullable Void> catchUpRead;
@@ -25,11 +25,10 @@ final class MajorityMonitor {
      * @param onCaughtUp called after each successful read; returns whether the store was already started, so that
      *     listeners are notified
      */
-    MajorityMonitor(
-            LocalRaftServer raft, BarrierReads barrierReads, MajorityState majorityState, BooleanSupplier onCaughtUp) {
+    MajorityMonitor(LocalRaftServer raft, BarrierReads reads, MajorityState state, BooleanSupplier onCaughtUp) {
         this.raft = raft;
-        this.barrierReads = barrierReads;
-        this.majorityState = majorityState;
+        this.reads = reads;
+        this.state = state;
         this.onCaughtUp = onCaughtUp;
     }
 
@@ -38,7 +37,7 @@ final class MajorityMonitor {
     }
 
     boolean hasMajority() {
-        return majorityState.hasMajority();
+        return state.hasMajority();
     }
 
     void setSuspended(boolean suspended) {
@@ -51,25 +50,25 @@ final class MajorityMonitor {
             return;
         }
         boolean seesLeader = raft.leader() != null;
-        if (majorityState.checkMajorityLost(now, seesLeader)) {
+        if (state.checkMajorityLost(now, seesLeader)) {
             listeners.forEach(MajorityListener::onMajorityLost);
         }
         CompletableFuture<@Nullable Void> read = catchUpRead;
         if (read != null && read.isDone()) {
             catchUpRead = null;
             if (!read.isCompletedExceptionally()) {
-                boolean isRegained = majorityState.recordQuorumRead(now);
+                boolean isRegained = state.recordQuorumRead(now);
                 if (onCaughtUp.getAsBoolean() && isRegained) {
                     listeners.forEach(MajorityListener::onMajorityRegained);
                 }
             }
-        } else if (read == null && seesLeader && !majorityState.hasMajority()) {
-            catchUpRead = barrierReads.request(now);
+        } else if (read == null && seesLeader && !state.hasMajority()) {
+            catchUpRead = reads.request(now);
         }
     }
 
     private void stepWhileSuspended(long now) {
-        if (majorityState.relinquishMajority()) {
+        if (state.relinquishMajority()) {
             listeners.forEach(MajorityListener::onMajorityLost);
         }
         // A read that started before the suspension proves nothing about the time after it.

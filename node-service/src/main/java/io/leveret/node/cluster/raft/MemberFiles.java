@@ -41,7 +41,7 @@ public final class MemberFiles {
     private final Path rosterFile;
     private final Path ownerFile;
     private final Path renameFile;
-    private final Path entryFile;
+    private final Path joinStateFile;
     private final Path generationFile;
     private final Path forcedBootFile;
     private final Path firstBootFile;
@@ -58,7 +58,7 @@ public final class MemberFiles {
         rosterFile = directory.resolve("roster");
         ownerFile = directory.resolve("owner");
         renameFile = directory.resolve("renaming");
-        entryFile = directory.resolve("begun");
+        joinStateFile = directory.resolve("begun");
         generationFile = directory.resolve("generation");
         forcedBootFile = directory.resolve("forced");
         firstBootFile = directory.resolve("entered");
@@ -68,31 +68,30 @@ public final class MemberFiles {
         leftClustersFile = directory.resolveSibling("left-clusters");
     }
 
-    public static MemberFiles forDataDirectory(Path dataDirectory) {
-        return new MemberFiles(MetadataDirectory.resolve(dataDirectory));
+    public static MemberFiles forDataDirectory(Path dataDir) {
+        return new MemberFiles(MetadataDirectory.resolve(dataDir));
     }
 
-    /** Reads the member state. @param groupDirectories maps a generation to its Raft group directory */
-    MemberState readState(IntFunction<Path> groupDirectories) throws IOException {
+    /** Reads the member state. @param groupDirs maps a generation to its Raft group directory */
+    MemberState readState(IntFunction<Path> groupDirs) throws IOException {
         // Read in this order, because a running node stores its cluster's generation before it creates a log.
         boolean hasLog = MetadataDirectory.hasLog(directory);
-        int localGeneration = readGeneration();
+        int generation = readGeneration();
         LogState log = hasLog ? LogState.FOREIGN : LogState.NONE;
-        if (FileTree.isDirectory(groupDirectories.apply(localGeneration))) {
+        if (FileTree.isDirectory(groupDirs.apply(generation))) {
             log = hasLog ? LogState.OWN : LogState.UNFORMATTED;
-        } else if (localGeneration > 0
-                && FileTree.exists(StoredLog.configurationFile(groupDirectories.apply(localGeneration - 1)))) {
+        } else if (generation > 0 && FileTree.exists(StoredLog.configurationFile(groupDirs.apply(generation - 1)))) {
             log = LogState.PREVIOUS;
         }
         List<String> forcedBootLines = readLines(forcedBootFile);
-        List<NodeName> removedNodes = forcedBootLines.indexOf(String.valueOf(localGeneration)) == 0
+        List<NodeName> removedNodes = forcedBootLines.indexOf(String.valueOf(generation)) == 0
                 ? forcedBootLines.stream().skip(1).map(NodeName::new).toList()
                 : null;
         return new MemberState(
                 isResetting(),
-                localGeneration,
+                generation,
                 log,
-                readEntry(),
+                readJoinState(),
                 FileTree.exists(retiredLog),
                 FileTree.exists(outdatedMarker),
                 removedNodes);
@@ -110,11 +109,11 @@ public final class MemberFiles {
     /** Records that this node enters a cluster. @param isJoining false if the node may be a founder of a new cluster */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         if (isJoining) {
-            writeEntry(JoinState.JOINING);
-        } else if (roster().isEmpty() && readEntry() == JoinState.JOINING) {
+            writeJoinState(JoinState.JOINING);
+        } else if (roster().isEmpty() && readJoinState() == JoinState.JOINING) {
             // Left over from an interrupted join. The node would wait forever for the cluster that it is about to
             // found.
-            writeEntry(JoinState.NONE);
+            writeJoinState(JoinState.NONE);
         }
         store(cluster);
         recordLeft(cluster.clusterId(), false);
@@ -140,7 +139,7 @@ public final class MemberFiles {
             ids.add(clusterId);
         }
         Stream<String> mostRecent = ids.stream().skip(Math.max(0, ids.size() - MAX_LEFT_CLUSTERS));
-        write(leftClustersFile, mostRecent.map(each -> each + "\n").collect(Collectors.joining()));
+        write(leftClustersFile, mostRecent.map(id -> id + "\n").collect(Collectors.joining()));
     }
 
     /**
@@ -232,24 +231,24 @@ public final class MemberFiles {
         delete(resetMarker);
     }
 
-    private JoinState readEntry() throws IOException {
-        String content = readText(entryFile).orElse("");
+    private JoinState readJoinState() throws IOException {
+        String content = readText(joinStateFile).orElse("");
         return Stream.of(JoinState.values())
-                .filter(entry -> content.equals(toFileContent(entry)))
+                .filter(state -> content.equals(encode(state)))
                 .findAny()
                 .orElse(JoinState.NONE);
     }
 
-    void writeEntry(JoinState joinState) throws IOException {
+    void writeJoinState(JoinState joinState) throws IOException {
         if (joinState == JoinState.NONE) {
-            delete(entryFile);
+            delete(joinStateFile);
         } else {
             FileTree.createDirectories(directory);
-            write(entryFile, toFileContent(joinState));
+            write(joinStateFile, encode(joinState));
         }
     }
 
-    private static String toFileContent(JoinState joinState) {
+    private static String encode(JoinState joinState) {
         return joinState.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
@@ -272,12 +271,11 @@ public final class MemberFiles {
 
     /** Requests a forced boot. It is tied to its generation, so a crash between the two writes has no effect. */
     void requestForcedBoot(Collection<NodeName> removedNodes) throws IOException {
-        int nextGeneration = readGeneration() + 1;
+        int next = readGeneration() + 1;
         write(
                 forcedBootFile,
-                nextGeneration
-                        + removedNodes.stream().map(node -> "\n" + node.value()).collect(Collectors.joining()));
-        write(generationFile, nextGeneration + "\n");
+                next + removedNodes.stream().map(node -> "\n" + node.value()).collect(Collectors.joining()));
+        write(generationFile, next + "\n");
     }
 
     /** Clears the forced boot marker once the node leads all of its queues. */
@@ -293,25 +291,25 @@ public final class MemberFiles {
      * Retires a closed store's log, so that the next start joins as a learner instead of voting with it. The node keeps
      * its journal and store id, and {@code ReplicaRetentionPolicy} merges its replicas.
      */
-    public void retireLog(Path groupDirectory) throws IOException {
+    public void retireLog(Path groupDir) throws IOException {
         markOutdated();
         if (FileTree.exists(retiredLog)) {
-            discard(groupDirectory);
+            discard(groupDir);
         } else {
-            move(groupDirectory, retiredLog);
+            move(groupDir, retiredLog);
         }
         // Written last, because this marker together with a log would turn a learner into a voter.
-        writeEntry(JoinState.JOINING);
+        writeJoinState(JoinState.JOINING);
     }
 
     /**
      * Restores the retired log for a forced boot of a node that has not caught up. A partial new log would not list all
      * its queues.
      */
-    void restoreRetiredLog(Path groupDirectory) throws IOException {
+    void restoreRetiredLog(Path groupDir) throws IOException {
         if (FileTree.exists(retiredLog)) {
-            discard(groupDirectory);
-            move(retiredLog, groupDirectory);
+            discard(groupDir);
+            move(retiredLog, groupDir);
         }
     }
 

@@ -29,36 +29,36 @@ final class MetadataCorruptionCheck {
      * @throws IOException if this node is the only voter, so that no other node has the metadata
      */
     static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
-        Path groupDirectory = settings.groupDirectory(settings.readState().generation());
-        String corruption = Files.isDirectory(groupDirectory) ? findCorruption(groupDirectory) : null;
+        Path groupDir = settings.groupDirectory(settings.readState().generation());
+        String corruption = Files.isDirectory(groupDir) ? findCorruption(groupDir) : null;
         if (corruption == null) {
             return;
         }
         if (settings.voters().size() == 1) {
             throw new IOException("the metadata of this node is corrupt, and no other node has it: " + corruption
-                    + ". Restore the directory " + settings.folder()
+                    + ". Restore the directory " + settings.dir()
                     + " from a backup. Without it all definitions are lost, and the messages of all queues with them");
         }
-        Path setAsideDirectory = settings.folder().resolveSibling("metadata-damaged-" + boot);
-        settings.files().writeEntry(MemberState.JoinState.LOST);
-        Files.move(groupDirectory, setAsideDirectory, StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncDirectory(settings.folder());
+        Path setAsideDir = settings.dir().resolveSibling("metadata-damaged-" + boot);
+        settings.files().writeJoinState(MemberState.JoinState.LOST);
+        Files.move(groupDir, setAsideDir, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.fsyncDirectory(settings.dir());
         LOG.error(
                 "the metadata of this node is corrupt: {}. It was moved to {}."
                         + " This node will fetch the metadata from the other nodes once a majority of them is"
                         + " running",
                 corruption,
-                setAsideDirectory);
+                setAsideDir);
     }
 
     /** Describes the corrupt file and its problem, or returns null if everything is readable. */
-    private static @Nullable String findCorruption(Path groupDirectory) throws IOException {
+    private static @Nullable String findCorruption(Path groupDir) throws IOException {
         try {
-            StoredLog.forEach(groupDirectory, entry -> {});
+            StoredLog.forEach(groupDir, entry -> {});
         } catch (IOException e) {
             return e.getMessage();
         }
-        Path snapshot = StoredLog.latestSnapshot(groupDirectory);
+        Path snapshot = StoredLog.latestSnapshot(groupDir);
         if (snapshot != null) {
             try {
                 SnapshotCodec.decode(Files.readAllBytes(snapshot));

@@ -23,19 +23,19 @@ public final class MetadataDirectory {
     private MetadataDirectory() {}
 
     /** Returns the metadata directory within a node's data directory. */
-    public static Path resolve(Path dataDirectory) {
-        return dataDirectory.resolve("metadata");
+    public static Path resolve(Path dataDir) {
+        return dataDir.resolve("metadata");
     }
 
     /** Whether the node has created a Raft log, in any cluster. */
-    public static boolean hasLog(Path directory) throws IOException {
-        return !listGroups(directory).isEmpty();
+    public static boolean hasLog(Path dir) throws IOException {
+        return !listGroups(dir).isEmpty();
     }
 
     /** Lists the Raft group directories within a directory. */
-    static List<Path> listGroups(Path directory) throws IOException {
+    static List<Path> listGroups(Path dir) throws IOException {
         List<Path> groups = new ArrayList<>();
-        for (Path path : StoredLog.list(directory)) {
+        for (Path path : StoredLog.list(dir)) {
             if (isGroup(path)) {
                 groups.add(path);
             }
@@ -52,8 +52,8 @@ public final class MetadataDirectory {
      *
      * @throws UnknownFormatException if any of them was written by another release
      */
-    public static void checkVersions(Path directory) throws IOException {
-        for (Path path : FileTree.list(directory)) {
+    public static void checkVersions(Path dir) throws IOException {
+        for (Path path : FileTree.list(dir)) {
             if (isGroup(path)) {
                 checkImage(StoredLog.latestSnapshot(path));
                 checkLog(path);
@@ -90,7 +90,7 @@ public final class MetadataDirectory {
     static void rejectForeignLog(MetadataSettings settings) throws IOException {
         if (settings.readState().stage() == MemberState.Stage.FOREIGN) {
             throw new IOException(
-                    "the data in " + settings.folder() + " belongs to a cluster with another secret. Start the"
+                    "the data in " + settings.dir() + " belongs to a cluster with another secret. Start the"
                             + " node with the secret or cookie that it had before, or with an empty data directory."
                             + " To replace the secret on all nodes, set LEVERET_SECRET_CHANGED=true");
         }

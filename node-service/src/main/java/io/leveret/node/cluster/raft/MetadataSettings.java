@@ -29,7 +29,7 @@ public record MetadataSettings(
         NodeName node,
         List<Voter> voters,
         String listenAddress,
-        Path folder,
+        Path dir,
         String clusterName,
         Duration minElectionTimeout,
         Duration pauseAfter,
@@ -71,7 +71,7 @@ public record MetadataSettings(
     }
 
     public MemberFiles files() {
-        return new MemberFiles(folder);
+        return new MemberFiles(dir);
     }
 
     /** Reads the current member state from the directory. */
@@ -81,7 +81,7 @@ public record MetadataSettings(
 
     /** Returns the Raft group's directory for a cluster generation. */
     public Path groupDirectory(int generation) {
-        return folder.resolve(groupId(clusterName, generation).getUuid().toString());
+        return dir.resolve(groupId(clusterName, generation).getUuid().toString());
     }
 
     static RaftGroupId groupId(String clusterName, int generation) {

@@ -60,7 +60,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     interface Listener {
         /** Called for each command. Returns a task that notifies the proposer after the whole entry is applied. */
         Runnable onCommandApplied(
-                LogPosition entry, ProposalId proposalId, Outcome outcome, ClusterDelta delta, ClusterImage image);
+                LogPosition entry, ProposalId id, Outcome outcome, ClusterDelta delta, ClusterImage image);
 
         /** Called when all commands of an entry have been applied. */
         void onEntryApplied(LogPosition entry);
@@ -81,7 +81,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final FaultHandler faultHandler;
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile boolean hasSnapshot;
-    private volatile @Nullable RaftStorageDirectory storageDirectory;
+    private volatile @Nullable RaftStorageDirectory storageDir;
 
     MetadataStateMachine(Listener listener, FaultHandler faultHandler) {
         this.listener = listener;
@@ -96,7 +96,7 @@ final class MetadataStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, groupId, raftStorage);
                             removeFailedInstalls(raftStorage.getStorageDir().getTmpDir());
-                            storageDirectory = raftStorage.getStorageDir();
+                            storageDir = raftStorage.getStorageDir();
                             restoreDigests(raftStorage.getStorageDir().getStateMachineDir());
                             storage.init(raftStorage);
                             RaftFsyncs.fsyncBeforeRecovery(raftStorage.getStorageDir());
@@ -106,11 +106,11 @@ final class MetadataStateMachine extends BaseStateMachine {
                         IOException.class);
     }
 
-    private static void removeFailedInstalls(File directory) throws IOException {
-        if (!FileTree.isDirectory(directory.toPath())) {
+    private static void removeFailedInstalls(File dir) throws IOException {
+        if (!FileTree.isDirectory(dir.toPath())) {
             return;
         }
-        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory.toPath(), "snapshot-*")) {
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(dir.toPath(), "snapshot-*")) {
             for (Path path : leftovers) {
                 FileTree.delete(path);
             }
@@ -122,19 +122,19 @@ final class MetadataStateMachine extends BaseStateMachine {
      * older snapshot, which the log may no longer reach back to. Recreating is safe, because a snapshot has its own
      * checksum.
      */
-    private static void restoreDigests(File directory) {
-        for (File each : Objects.requireNonNullElse(directory.listFiles(), new File[0])) {
-            if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(each.getName()).matches()
-                    && !MD5FileUtil.getDigestFileForFile(each).exists()) {
-                MD5FileUtil.computeAndSaveMd5ForFile(each);
+    private static void restoreDigests(File dir) {
+        for (File file : Objects.requireNonNullElse(dir.listFiles(), new File[0])) {
+            if (SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.getName()).matches()
+                    && !MD5FileUtil.getDigestFileForFile(file).exists()) {
+                MD5FileUtil.computeAndSaveMd5ForFile(file);
             }
         }
     }
 
-    private void load(File directory) throws IOException {
+    private void load(File dir) throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         if (snapshot == null) {
-            failIfUnreadableSnapshots(directory);
+            requireNoSnapshots(dir);
             return;
         }
         hasSnapshot = true;
@@ -153,11 +153,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     /**
      * Ratis ignores a snapshot that it cannot read, and would start from a log that no longer reaches back far enough.
      */
-    private static void failIfUnreadableSnapshots(File directory) throws IOException {
-        String[] files = directory.list((parent, name) ->
+    private static void requireNoSnapshots(File dir) throws IOException {
+        String[] files = dir.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());
         if (files == null || files.length > 0) {
-            throw new IOException("cannot read the metadata snapshots in " + directory);
+            throw new IOException("cannot read the metadata snapshots in " + dir);
         }
     }
 
@@ -165,7 +165,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         try {
-            RaftFsyncs.fsyncReceivedSnapshot(Objects.requireNonNull(storageDirectory));
+            RaftFsyncs.fsyncReceivedSnapshot(Objects.requireNonNull(storageDir));
         } catch (IOException e) {
             faultHandler.onFatalError("cannot fsync the metadata snapshot from the Raft leader", e);
             throw new UncheckedIOException(e);
@@ -178,8 +178,8 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        File directory = storage.getSnapshotFile(0, 0).getParentFile();
-        load(directory);
+        File dir = storage.getSnapshotFile(0, 0).getParentFile();
+        load(dir);
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
@@ -215,11 +215,10 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     @SuppressWarnings(
             "IllegalCatch") // Ratis would merely close the group, as if this node had been removed from the cluster
-    public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-        TermIndex termIndex = TermIndex.valueOf(context.getLogEntry());
+    public CompletableFuture<Message> applyTransaction(TransactionContext tx) {
+        TermIndex termIndex = TermIndex.valueOf(tx.getLogEntry());
         try {
-            return apply(
-                    termIndex, context.getLogEntry().getStateMachineLogEntry().getLogData());
+            return apply(termIndex, tx.getLogEntry().getStateMachineLogEntry().getLogData());
         } catch (RuntimeException | Error e) {
             String problem = e instanceof CodecException ? " cannot be read" : " cannot be applied on this node";
             faultHandler.onFatalError("metadata log entry " + termIndex + problem, e);

@@ -58,7 +58,7 @@ public final class NodeRenamer {
             ForceBoot.makeSoleVoter(
                     settings, settings.groupDirectory(settings.readState().generation()));
         } else {
-            settings.files().writeEntry(MemberState.JoinState.EMPTY);
+            settings.files().writeJoinState(MemberState.JoinState.EMPTY);
         }
     }
 

@@ -36,26 +36,26 @@ final class PreVoteRequester implements AutoCloseable {
     /**
      * Completes with whether a majority grants the pre-vote. Never fails.
      *
-     * @param grantedVoters the voters that have already agreed during this silence; updated by this call. They would
+     * @param granted the voters that have already agreed during this silence; updated by this call. They would
      *     refuse a second request, because a pre-vote resets their election timer.
      */
     CompletableFuture<Boolean> requestPreVotes(
-            RaftServer.Division division, RaftPeerId leader, Set<RaftPeerId> grantedVoters) {
+            RaftServer.Division division, RaftPeerId leader, Set<RaftPeerId> granted) {
         Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
         TermIndex lastEntry = division.getRaftLog().getLastEntryTermIndex();
         if (lastEntry == null) {
             return CompletableFuture.completedFuture(false);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        int requiredVotes = Majority.of(voters.size()) - 1;
+        int required = Majority.of(voters.size()) - 1;
         CompletableFuture<?>[] responses = voters.stream()
                 .map(RaftPeer::getId)
-                .filter(each -> !each.equals(leader) && !each.equals(division.getId()) && !grantedVoters.contains(each))
-                .map(each -> CompletableFuture.runAsync(
+                .filter(voter -> !voter.equals(leader) && !voter.equals(division.getId()) && !granted.contains(voter))
+                .map(voter -> CompletableFuture.runAsync(
                         () -> {
-                            if (requestPreVote(division, each, lastEntry)
-                                    && grantedVoters.add(each)
-                                    && grantedVoters.size() >= requiredVotes) {
+                            if (requestPreVote(division, voter, lastEntry)
+                                    && granted.add(voter)
+                                    && granted.size() >= required) {
                                 result.complete(true);
                             }
                         },

@@ -43,26 +43,26 @@ final class RaftAdminClient implements AutoCloseable {
 
     private final RaftClientRpc rpc;
     private final ClientId clientId;
-    private final AtomicLong callIdCounter;
-    private final Supplier<RaftGroupId> currentGroupId;
-    private final IntFunction<RaftGroupId> groupIdForGeneration;
-    private final WorkerPool callPool = new WorkerPool("metadata-calls", MAX_CONCURRENT_CALLS, MAX_CONCURRENT_CALLS);
+    private final AtomicLong callIds;
+    private final Supplier<RaftGroupId> groupId;
+    private final IntFunction<RaftGroupId> groupIdOf;
+    private final WorkerPool pool = new WorkerPool("metadata-calls", MAX_CONCURRENT_CALLS, MAX_CONCURRENT_CALLS);
 
     /**
-     * @param callIdCounter the call id counter for all of this client's calls, because Ratis treats a repeated id as a
+     * @param callIds the call id counter for all of this client's calls, because Ratis treats a repeated id as a
      *     retry
      */
     RaftAdminClient(
             RaftClientRpc rpc,
             ClientId clientId,
-            AtomicLong callIdCounter,
-            Supplier<RaftGroupId> currentGroupId,
-            IntFunction<RaftGroupId> groupIdForGeneration) {
+            AtomicLong callIds,
+            Supplier<RaftGroupId> groupId,
+            IntFunction<RaftGroupId> groupIdOf) {
         this.rpc = rpc;
         this.clientId = clientId;
-        this.callIdCounter = callIdCounter;
-        this.currentGroupId = currentGroupId;
-        this.groupIdForGeneration = groupIdForGeneration;
+        this.callIds = callIds;
+        this.groupId = groupId;
+        this.groupIdOf = groupIdOf;
     }
 
     /**
@@ -72,11 +72,10 @@ final class RaftAdminClient implements AutoCloseable {
      */
     @Nullable
     GroupInfoReply getGroupInfo(RaftPeerId peer) throws IOException {
-        if (!listGroups(peer).contains(currentGroupId.get())) {
+        if (!listGroups(peer).contains(groupId.get())) {
             return null;
         }
-        RaftClientReply reply =
-                call(new GroupInfoRequest(clientId, peer, currentGroupId.get(), callIdCounter.incrementAndGet()));
+        RaftClientReply reply = call(new GroupInfoRequest(clientId, peer, groupId.get(), callIds.incrementAndGet()));
         if (reply instanceof GroupInfoReply groupInfo && reply.getException() == null) {
             return groupInfo;
         }
@@ -85,8 +84,8 @@ final class RaftAdminClient implements AutoCloseable {
 
     private List<RaftGroupId> listGroups(RaftPeerId peer) throws IOException {
         // The first generation's group id serves as the password. See RaftAuthInterceptor.
-        RaftClientReply reply = call(
-                new GroupListRequest(clientId, peer, groupIdForGeneration.apply(0), callIdCounter.incrementAndGet()));
+        RaftClientReply reply =
+                call(new GroupListRequest(clientId, peer, groupIdOf.apply(0), callIds.incrementAndGet()));
         return reply instanceof GroupListReply list ? list.getGroupIds() : List.of();
     }
 
@@ -96,7 +95,7 @@ final class RaftAdminClient implements AutoCloseable {
         for (int candidate = generation + 1;
                 !groups.isEmpty() && candidate <= generation + MAX_GENERATIONS_AHEAD;
                 candidate++) {
-            if (groups.contains(groupIdForGeneration.apply(candidate))) {
+            if (groups.contains(groupIdOf.apply(candidate))) {
                 return candidate;
             }
         }
@@ -107,17 +106,12 @@ final class RaftAdminClient implements AutoCloseable {
     void changeVoters(RaftPeerId leader, List<RaftPeer> currentVoters, List<RaftPeer> newVoters) throws IOException {
         RaftClientReply reply;
         try {
-            reply = call(newConfigurationRequest(leader, currentVoters, newVoters));
+            reply = call(newConfigRequest(leader, currentVoters, newVoters));
         } catch (IOException e) {
             if (isStuckLeader(e)) {
                 LOG.warn("the Raft leader {} rejects membership changes, so it is asked to step down", leader);
                 call(new TransferLeadershipRequest(
-                        clientId,
-                        leader,
-                        currentGroupId.get(),
-                        callIdCounter.incrementAndGet(),
-                        null,
-                        STEP_DOWN_TIMEOUT_MILLIS));
+                        clientId, leader, groupId.get(), callIds.incrementAndGet(), null, STEP_DOWN_TIMEOUT_MILLIS));
             }
             throw e;
         }
@@ -134,15 +128,14 @@ final class RaftAdminClient implements AutoCloseable {
         return String.valueOf(failure.getMessage()).endsWith(IllegalStateException.class.getName());
     }
 
-    SetConfigurationRequest newConfigurationRequest(
+    SetConfigurationRequest newConfigRequest(
             RaftPeerId leader, List<RaftPeer> currentVoters, List<RaftPeer> newVoters) {
-        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
+        SetConfigurationRequest.Arguments args = SetConfigurationRequest.Arguments.newBuilder()
                 .setServersInCurrentConf(currentVoters)
                 .setServersInNewConf(newVoters)
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
-        return new SetConfigurationRequest(
-                clientId, leader, currentGroupId.get(), callIdCounter.incrementAndGet(), arguments);
+        return new SetConfigurationRequest(clientId, leader, groupId.get(), callIds.incrementAndGet(), args);
     }
 
     /**
@@ -150,8 +143,7 @@ final class RaftAdminClient implements AutoCloseable {
      */
     private RaftClientReply call(RaftClientRequest request) throws IOException {
         try {
-            return CompletableFuture.supplyAsync(() -> send(request), callPool)
-                    .get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return CompletableFuture.supplyAsync(() -> send(request), pool).get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
             closeConnection(request.getServerId(), e);
             throw new IOException(
@@ -190,6 +182,6 @@ final class RaftAdminClient implements AutoCloseable {
 
     @Override
     public void close() {
-        callPool.close();
+        pool.close();
     }
 }

@@ -81,7 +81,7 @@ final class RaftMaintenance {
                 .filter(ClusterNode::canHoldQueues)
                 .map(node -> RaftPeerId.valueOf(node.name().value()))
                 .toList();
-        return dataNodes.stream().allMatch(each -> raft.hasRecentResponseFrom(each, RECENT_RESPONSE_WINDOW))
+        return dataNodes.stream().allMatch(id -> raft.hasRecentResponseFrom(id, RECENT_RESPONSE_WINDOW))
                 ? dataNodes.stream().findFirst()
                 : Optional.empty();
     }

@@ -41,11 +41,11 @@ final class RaftNameResolverProvider extends NameResolverProvider {
     }
 
     @Override
-    public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
+    public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
         String address = Objects.requireNonNullElse(target.getPath(), "").replaceFirst("^/", "");
         return address.matches("[\\w.-]+:[0-9]+") && URI.create("//" + address).getHost() == null
-                ? new Resolver(address, Objects.requireNonNull(arguments.getOffloadExecutor()))
-                : delegate.newNameResolver(target, arguments);
+                ? new Resolver(address, Objects.requireNonNull(args.getOffloadExecutor()))
+                : delegate.newNameResolver(target, args);
     }
 
     @Override
@@ -66,12 +66,12 @@ final class RaftNameResolverProvider extends NameResolverProvider {
     /** Resolves one address. gRPC calls {@link #refresh} after a failed lookup or connection. */
     private static final class Resolver extends NameResolver {
         private final String address;
-        private final Executor offloadExecutor;
+        private final Executor executor;
         private @Nullable Listener2 listener;
 
-        Resolver(String address, Executor offloadExecutor) {
+        Resolver(String address, Executor executor) {
             this.address = address;
-            this.offloadExecutor = offloadExecutor;
+            this.executor = executor;
         }
 
         @Override
@@ -87,11 +87,11 @@ final class RaftNameResolverProvider extends NameResolverProvider {
 
         @Override
         public void refresh() {
-            Listener2 resultListener = Objects.requireNonNull(listener);
-            offloadExecutor.execute(() -> lookUp(resultListener));
+            Listener2 target = Objects.requireNonNull(listener);
+            executor.execute(() -> lookUp(target));
         }
 
-        private void lookUp(Listener2 resultListener) {
+        private void lookUp(Listener2 target) {
             int colon = address.indexOf(':');
             int port = Integer.parseInt(address.substring(colon + 1));
             try {
@@ -99,11 +99,11 @@ final class RaftNameResolverProvider extends NameResolverProvider {
                                 InetAddress.getAllByName(address.substring(0, colon)))
                         .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                         .toList();
-                resultListener.onResult(ResolutionResult.newBuilder()
+                target.onResult(ResolutionResult.newBuilder()
                         .setAddressesOrError(StatusOr.fromValue(addresses))
                         .build());
             } catch (UnknownHostException e) {
-                resultListener.onError(Status.UNAVAILABLE
+                target.onError(Status.UNAVAILABLE
                         .withDescription("Unable to resolve host " + address)
                         .withCause(e));
             }

@@ -136,8 +136,8 @@ final class RaftProposer {
             // Read the map only once, because the apply thread may remove the last entry at any time.
             Map.Entry<Long, PendingProposal> oldest = inFlight.firstEntry();
             long floor = oldest == null ? number : oldest.getKey();
-            ProposalId proposalId = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
-            encodeAndTrack(next, proposalId);
+            ProposalId id = new ProposalId(node, identity.storeId(), identity.boot(), number, floor);
+            encodeAndTrack(next, id);
         }
         List<PendingProposal> due = new ArrayList<>();
         inFlight.forEach((number, pending) -> {
@@ -171,10 +171,10 @@ final class RaftProposer {
         inFlight.values().forEach(proposal -> proposal.nextAttempt = now);
     }
 
-    private void encodeAndTrack(PendingProposal pending, ProposalId proposalId) {
+    private void encodeAndTrack(PendingProposal pending, ProposalId id) {
         byte[] bytes;
         try {
-            bytes = CommandCodec.encodeAndVerify(new Proposal(proposalId, pending.command));
+            bytes = CommandCodec.encodeAndVerify(new Proposal(id, pending.command));
         } catch (CodecException e) {
             pending.result.complete(
                     Outcome.refused(RefusalKind.PRECONDITION_FAILED, "the change cannot be stored: " + e.getMessage()));
@@ -187,7 +187,7 @@ final class RaftProposer {
         }
         pending.bytes = bytes;
         pending.nextAttempt = pending.deadline - timeoutNanos;
-        inFlight.put(proposalId.number(), pending);
+        inFlight.put(id.number(), pending);
     }
 
     /** Sends proposals in shared entries, because an entry costs much more than each command in it. */
@@ -235,18 +235,18 @@ final class RaftProposer {
      * After the deadline, the internal user is returned.
      */
     @Nullable
-    String author(ProposalId proposalId) {
-        if (!isLocalProcess(proposalId.node(), proposalId.boot(), proposalId.storeId())) {
+    String author(ProposalId id) {
+        if (!isLocalProcess(id.node(), id.boot(), id.storeId())) {
             return null;
         }
-        PendingProposal pending = inFlight.get(proposalId.number());
+        PendingProposal pending = inFlight.get(id.number());
         return pending == null ? Definitions.INTERNAL_AUTHOR : pending.author;
     }
 
     /** Completes a proposal that has been applied locally. Returns whether a local caller was waiting for it. */
-    boolean onApplied(ProposalId proposalId, Outcome outcome) {
-        if (isLocalProcess(proposalId.node(), proposalId.boot(), proposalId.storeId())) {
-            PendingProposal pending = inFlight.remove(proposalId.number());
+    boolean onApplied(ProposalId id, Outcome outcome) {
+        if (isLocalProcess(id.node(), id.boot(), id.storeId())) {
+            PendingProposal pending = inFlight.remove(id.number());
             if (pending != null) {
                 pending.result.complete(outcome);
                 return true;

@@ -23,7 +23,7 @@ public record RaftRoles(@Nullable NodeName leader, List<NodeName> voters, List<N
         List<NodeName> voters = store.voters().stream().sorted().toList();
         List<NodeName> learners = voters.contains(store.localNode())
                 ? RatisInternals.appenders(division)
-                        .map(each -> new NodeName(each.getFollowerId().toString()))
+                        .map(appender -> new NodeName(appender.getFollowerId().toString()))
                         .filter(node -> !voters.contains(node))
                         .toList()
                 : List.of(store.localNode());

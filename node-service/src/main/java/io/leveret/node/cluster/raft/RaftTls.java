@@ -23,13 +23,13 @@ final class RaftTls {
 
     /** Replaces Ratis's server context, which would request certificates only from the CAs present at startup. */
     static SslContext serverContext(TlsMaterial tls) {
-        SSLEngine templateEngine = tls.context().createSSLEngine();
-        templateEngine.setUseClientMode(false);
-        TlsProtocols.restrict(templateEngine);
+        SSLEngine template = tls.context().createSSLEngine();
+        template.setUseClientMode(false);
+        TlsProtocols.restrict(template);
         return new JdkSslContext(
                 tls.context(),
                 false,
-                List.of(templateEngine.getEnabledCipherSuites()),
+                List.of(template.getEnabledCipherSuites()),
                 IdentityCipherSuiteFilter.INSTANCE,
                 new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
@@ -37,7 +37,7 @@ final class RaftTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         ApplicationProtocolNames.HTTP_2),
                 ClientAuth.REQUIRE,
-                templateEngine.getEnabledProtocols(),
+                template.getEnabledProtocols(),
                 false);
     }
 }

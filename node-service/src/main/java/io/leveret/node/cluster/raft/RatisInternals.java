@@ -21,8 +21,8 @@ import org.apache.ratis.util.PeerProxyMap;
  * {@code RatisInternalsTest} fails if a Ratis upgrade removes one.
  */
 final class RatisInternals {
-    private static final String IMPL_PACKAGE = "org.apache.ratis.server.impl.";
-    private static final String SERVER_CLASS = IMPL_PACKAGE + "RaftServerImpl";
+    private static final String IMPL = "org.apache.ratis.server.impl.";
+    private static final String SERVER_CLASS = IMPL + "RaftServerImpl";
     private static final String PEER_AND_PROXY_CLASS = "org.apache.ratis.util.PeerProxyMap$PeerAndProxy";
 
     private static final Method GET_ROLE = findMethod(SERVER_CLASS, "getRole");
@@ -31,11 +31,11 @@ final class RatisInternals {
     private static final Method CHANGE_TO_FOLLOWER =
             findMethod(SERVER_CLASS, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
     private static final Method PAUSE_ELECTIONS =
-            findMethod(IMPL_PACKAGE + "RoleInfo", "setLeaderElectionPause", boolean.class);
-    private static final Method GET_LEADER_STATE = findMethod(IMPL_PACKAGE + "RoleInfo", "getLeaderState");
-    private static final Method GET_LOG_APPENDERS = findMethod(IMPL_PACKAGE + "LeaderStateImpl", "getLogAppenders");
-    private static final Method GET_UPDATER = findMethod(IMPL_PACKAGE + "ServerState", "getStateMachineUpdater");
-    private static final Method WAKE_UPDATER = findMethod(IMPL_PACKAGE + "StateMachineUpdater", "notifyUpdater");
+            findMethod(IMPL + "RoleInfo", "setLeaderElectionPause", boolean.class);
+    private static final Method GET_LEADER_STATE = findMethod(IMPL + "RoleInfo", "getLeaderState");
+    private static final Method GET_LOG_APPENDERS = findMethod(IMPL + "LeaderStateImpl", "getLogAppenders");
+    private static final Method GET_UPDATER = findMethod(IMPL + "ServerState", "getStateMachineUpdater");
+    private static final Method WAKE_UPDATER = findMethod(IMPL + "StateMachineUpdater", "notifyUpdater");
     private static final Method UPDATE_NEXT_INDEX =
             findMethod(GrpcLogAppender.class.getName(), "updateNextIndex", long.class);
     private static final Field PEERS = findField(PeerProxyMap.class, "peers");
@@ -117,10 +117,10 @@ final class RatisInternals {
         return ((Optional<?>) invoke(DETACH_PROXY, previous)).map(Closeable.class::cast);
     }
 
-    private static Method findMethod(String owner, String name, Class<?>... parameters) {
+    private static Method findMethod(String owner, String name, Class<?>... params) {
         try {
             Method method = Class.forName(owner, false, RaftServer.class.getClassLoader())
-                    .getDeclaredMethod(name, parameters);
+                    .getDeclaredMethod(name, params);
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {
@@ -138,9 +138,9 @@ final class RatisInternals {
         }
     }
 
-    private static Object invoke(Method method, Object target, Object... arguments) {
+    private static Object invoke(Method method, Object target, Object... args) {
         try {
-            return method.invoke(target, arguments);
+            return method.invoke(target, args);
         } catch (IllegalAccessException | InvocationTargetException e) {
             throw new IllegalStateException("the method " + method.getName() + " of Ratis failed", e);
         }

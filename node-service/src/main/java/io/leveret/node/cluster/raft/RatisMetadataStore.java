@@ -60,7 +60,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     private final MetadataSettings settings;
     private final NodeIdentity identity;
-    private final ChangeProposer changeProposals;
+    private final ChangeProposer changeProposer;
     private final NodeClock clock;
     private final FaultHandler faultHandler;
     /** Written only by the apply thread. */
@@ -99,18 +99,18 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     public RatisMetadataStore(
             MetadataSettings settings,
             NodeIdentity identity,
-            ReplicaSelector replicaSelector,
+            ReplicaSelector selector,
             NodeClock clock,
             FaultHandler faultHandler)
             throws IOException {
         this.settings = settings;
         this.identity = identity;
-        this.changeProposals = new ChangeProposer(this, replicaSelector, this::propose);
+        this.changeProposer = new ChangeProposer(this, selector, this::propose);
         this.clock = clock;
 
         this.faultHandler = faultHandler;
         this.voterRemoval = new VoterRemoval(settings, faultHandler, clock.nanoTime());
-        FileTree.createDirectories(settings.folder());
+        FileTree.createDirectories(settings.dir());
 
         ForceBoot.completePreparation(settings);
         MetadataDirectory.rejectForeignLog(settings);
@@ -160,9 +160,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     private void wake() {
-        Worker currentWorker = worker;
-        if (currentWorker != null) {
-            currentWorker.wakeUp();
+        Worker current = worker;
+        if (current != null) {
+            current.wakeUp();
         }
     }
 
@@ -278,55 +278,54 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     private final class StateMachineCallbacks implements MetadataStateMachine.Listener {
         @Override
         public Runnable onCommandApplied(
-                LogPosition entry, ProposalId op, Outcome outcome, ClusterDelta delta, ClusterImage newImage) {
+                LogPosition entry, ProposalId id, Outcome outcome, ClusterDelta delta, ClusterImage next) {
             DefinitionsImage before = image.definitions();
             ClusterNode localNode = image.node(settings.node());
-            if (localNode != null && localNode.boot() == identity.boot() && !newImage.isMember(localNode.name())) {
+            if (localNode != null && localNode.boot() == identity.boot() && !next.isMember(localNode.name())) {
                 voterRemoval.onSelfRemoved();
             }
-            if (!before.equals(newImage.definitions()) || image.generation() != newImage.generation()) {
+            if (!before.equals(next.definitions()) || image.generation() != next.generation()) {
                 definitionsVersion = entry;
             }
             boolean hasChanged =
-                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(newImage.addresses());
+                    !delta.equals(ClusterDelta.NONE) || !image.addresses().equals(next.addresses());
             if (hasChanged) {
-                publishImage(delta, newImage);
+                publishImage(delta, next);
             } else {
-                image = newImage;
+                image = next;
             }
-            String author = before.equals(newImage.definitions()) ? null : proposer.author(op);
+            String author = before.equals(next.definitions()) ? null : proposer.author(id);
             if (author != null) {
-                ownChangeListener.accept(
-                        new AuthoredChange(author, delta.definitions(), before, newImage.definitions()));
+                ownChangeListener.accept(new AuthoredChange(author, delta.definitions(), before, next.definitions()));
             }
 
-            delta.nodes().stream().filter(node -> newImage.node(node) == null).forEach(voterRemoval::onNodeRemoved);
+            delta.nodes().stream().filter(node -> next.node(node) == null).forEach(voterRemoval::onNodeRemoved);
             return () -> {
-                if (proposer.onApplied(op, outcome) && proposer.hasQueued()) {
+                if (proposer.onApplied(id, outcome) && proposer.hasQueued()) {
                     wake();
                 }
             };
         }
 
-        private void publishImage(ClusterDelta delta, ClusterImage newImage) {
-            earlyListeners.forEach(listener -> listener.onMetadataChanged(delta, newImage));
-            image = newImage;
-            listeners.forEach(listener -> listener.onMetadataChanged(delta, newImage));
+        private void publishImage(ClusterDelta delta, ClusterImage next) {
+            earlyListeners.forEach(listener -> listener.onMetadataChanged(delta, next));
+            image = next;
+            listeners.forEach(listener -> listener.onMetadataChanged(delta, next));
         }
 
         @Override
         public void onEntryApplied(LogPosition entry) {
-            commits.applied(entry);
+            commits.onApplied(entry);
         }
 
         @Override
-        public void onSnapshotLoaded(LogPosition position, ClusterImage newImage) {
+        public void onSnapshotLoaded(LogPosition position, ClusterImage next) {
             definitionsVersion = position;
-            publishImage(ClusterDelta.RELOAD, newImage);
-            commits.applied(position);
+            publishImage(ClusterDelta.RELOAD, next);
+            commits.onApplied(position);
             // The first image is loaded during construction of this store.
             if (worker != null) {
-                proposer.onImageReloaded(newImage);
+                proposer.onImageReloaded(next);
             }
         }
 
@@ -369,7 +368,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     /** Returns the last entry that this node has applied. May be called from any thread. */
     public LogPosition lastApplied() {
-        return commits.applied();
+        return commits.lastApplied();
     }
 
     /**
@@ -442,7 +441,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     /** Completes only when the change is visible on all nodes. Internal commands do not need this guarantee. */
     @Override
     public CompletionStage<Outcome> submit(DefinitionChange change, String author) {
-        return changeProposals
+        return changeProposer
                 .submit(change, author)
                 .thenCompose(outcome -> outcome.isRefused()
                         ? CompletableFuture.completedFuture(outcome)
@@ -473,10 +472,10 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public void addListener(DefinitionsListener listener) {
-        listeners.add(new IsolatingListener((delta, newImage) -> {
+        listeners.add(new IsolatingListener((delta, next) -> {
             DefinitionsDelta definitions = delta.definitions();
             if (!definitions.equals(DefinitionsDelta.NONE)) {
-                listener.onChanged(definitions, newImage.definitions());
+                listener.onChanged(definitions, next.definitions());
             }
         }));
     }
@@ -488,7 +487,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     @Override
     public DefinitionLimits limits() {
-        return changeProposals.limits();
+        return changeProposer.limits();
     }
 
     @Override
@@ -547,7 +546,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
 
     public Set<NodeName> voters() {
         return raft.currentVoters().stream()
-                .map(each -> new NodeName(each.getId().toString()))
+                .map(peer -> new NodeName(peer.getId().toString()))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
@@ -560,9 +559,9 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     @Override
     public void close() throws IOException {
         isClosing = true;
-        Worker currentWorker = worker;
-        if (currentWorker != null) {
-            currentWorker.close();
+        Worker current = worker;
+        if (current != null) {
+            current.close();
         }
         elections.close();
         proposer.close();

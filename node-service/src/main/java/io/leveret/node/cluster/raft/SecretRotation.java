@@ -25,14 +25,14 @@ public final class SecretRotation {
         if (state.log() != MemberState.LogState.FOREIGN || state.isResetting()) {
             return;
         }
-        Path directory = settings.folder();
-        List<Path> groups = MetadataDirectory.listGroups(directory);
+        Path dir = settings.dir();
+        List<Path> groups = MetadataDirectory.listGroups(dir);
         if (groups.size() > 1 || state.forcedBootRemovals() != null) {
-            throw new IOException("LEVERET_SECRET_CHANGED: the data in " + directory + " has an unfinished force_boot."
+            throw new IOException("LEVERET_SECRET_CHANGED: the data in " + dir + " has an unfinished force_boot."
                     + " Start the node once with its former secret");
         }
         Files.move(groups.get(0), settings.groupDirectory(state.generation()), StandardCopyOption.ATOMIC_MOVE);
-        AtomicFile.fsyncDirectory(directory);
+        AtomicFile.fsyncDirectory(dir);
         LOG.warn("the data now belongs to the new cluster secret. Remove LEVERET_SECRET_CHANGED from the settings");
     }
 }

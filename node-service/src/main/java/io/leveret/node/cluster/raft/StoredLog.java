@@ -34,20 +34,20 @@ final class StoredLog {
     private StoredLog() {}
 
     /** Returns the metadata image after the last log entry. */
-    static ClusterImage readImage(Path groupDirectory) throws IOException {
-        return replay(groupDirectory, (delta, image) -> {});
+    static ClusterImage readImage(Path groupDir) throws IOException {
+        return replay(groupDir, (delta, image) -> {});
     }
 
     /** Like {@link #readImage}, but passes the snapshot (as a reload) and then each command to the listener. */
-    static ClusterImage replay(Path groupDirectory, MetadataListener listener) throws IOException {
-        Path snapshot = latestSnapshot(groupDirectory);
+    static ClusterImage replay(Path groupDir, MetadataListener listener) throws IOException {
+        Path snapshot = latestSnapshot(groupDir);
         long snapshotIndex = snapshot == null ? -1 : index(snapshot);
         try {
             ClusterImage[] image = {
                 snapshot == null ? ClusterImage.EMPTY : SnapshotCodec.decode(Files.readAllBytes(snapshot))
             };
             listener.onMetadataChanged(ClusterDelta.RELOAD, image[0]);
-            forEach(groupDirectory, entry -> {
+            forEach(groupDir, entry -> {
                 byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
                 if (entry.getIndex() > snapshotIndex && commands.length > 0) {
                     for (CommandCodec.Proposal proposal : CommandCodec.ungroup(commands)) {
@@ -60,20 +60,20 @@ final class StoredLog {
             });
             return image[0];
         } catch (CodecException e) {
-            FormatVersionCheck.throwIfUnknownFormat(groupDirectory, e);
-            throw new IOException("the metadata in " + groupDirectory + " is corrupt: " + e.getMessage(), e);
+            FormatVersionCheck.throwIfUnknownFormat(groupDir, e);
+            throw new IOException("the metadata in " + groupDir + " is corrupt: " + e.getMessage(), e);
         }
     }
 
     /** Visits the entries, oldest first. If a file is corrupt, the exception names it. */
-    static void forEach(Path groupDirectory, Consumer<LogEntryProto> visitor) throws IOException {
-        List<LogSegmentPath> segments = list(groupDirectory.resolve("current")).stream()
+    static void forEach(Path groupDir, Consumer<LogEntryProto> visitor) throws IOException {
+        List<LogSegmentPath> segments = list(groupDir.resolve("current")).stream()
                 .map(LogSegmentPath::matchLogSegment)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparing(LogSegmentPath::getStartEnd))
                 .toList();
-        for (LogSegmentPath each : segments) {
-            forEach(each, visitor);
+        for (LogSegmentPath segment : segments) {
+            forEach(segment, visitor);
         }
     }
 
@@ -93,8 +93,8 @@ final class StoredLog {
     }
 
     /** Visits the payload of each entry that contains commands. */
-    static void forEachWithCommands(Path groupDirectory, Consumer<byte[]> visitor) throws IOException {
-        forEach(groupDirectory, entry -> {
+    static void forEachWithCommands(Path groupDir, Consumer<byte[]> visitor) throws IOException {
+        forEach(groupDir, entry -> {
             byte[] commands = entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (commands.length > 0) {
                 visitor.accept(commands);
@@ -103,8 +103,8 @@ final class StoredLog {
     }
 
     /** Returns the image in the oldest retained snapshot, or the empty image. */
-    static ClusterImage readOldestImage(Path groupDirectory) throws IOException {
-        Optional<Path> file = list(groupDirectory.resolve("sm")).stream()
+    static ClusterImage readOldestImage(Path groupDir) throws IOException {
+        Optional<Path> file = list(groupDir.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)
                 .min(Comparator.comparingLong(StoredLog::index));
         try {
@@ -115,23 +115,23 @@ final class StoredLog {
     }
 
     /** Returns the newest snapshot file, or null. */
-    static @Nullable Path latestSnapshot(Path groupDirectory) throws IOException {
-        return list(groupDirectory.resolve("sm")).stream()
+    static @Nullable Path latestSnapshot(Path groupDir) throws IOException {
+        return list(groupDir.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)
                 .max(Comparator.comparingLong(StoredLog::index))
                 .orElse(null);
     }
 
     /** Returns the file in which Ratis stores the applied voter configuration. */
-    static Path configurationFile(Path groupDirectory) {
-        return groupDirectory.resolve("current").resolve("raft-meta.conf");
+    static Path configurationFile(Path groupDir) {
+        return groupDir.resolve("current").resolve("raft-meta.conf");
     }
 
-    static List<Path> list(Path directory) throws IOException {
-        if (!FileTree.isDirectory(directory)) {
+    static List<Path> list(Path dir) throws IOException {
+        if (!FileTree.isDirectory(dir)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(directory)) {
+        try (Stream<Path> files = Files.list(dir)) {
             return files.sorted().toList();
         }
     }

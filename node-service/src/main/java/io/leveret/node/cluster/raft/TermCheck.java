@@ -51,7 +51,7 @@ final class TermCheck {
             long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> participants, long now) {
         peers.keySet().retainAll(voters);
         List<RaftPeerId> others =
-                voters.stream().filter(each -> !participants.contains(each)).toList();
+                voters.stream().filter(voter -> !participants.contains(voter)).toList();
         AtomicInteger remaining = new AtomicInteger(Majority.of(voters.size()) - (voters.size() - others.size()));
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         if (remaining.get() <= 0) {

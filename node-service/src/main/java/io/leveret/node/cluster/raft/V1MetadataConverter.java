@@ -27,22 +27,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * implementation classes, until Ratis offers an API to rewrite a closed log. Not thread-safe.
  */
 public final class V1MetadataConverter {
-    private static final int PREALLOCATED_BYTES = 1 << 20;
+    private static final int PREALLOC_BYTES = 1 << 20;
 
     private V1MetadataConverter() {}
 
     /** Whether a metadata directory is in format 1. Read-only. */
-    public static boolean containsV1Metadata(Path directory) throws IOException {
-        for (Path groupDirectory : MetadataDirectory.listGroups(directory)) {
-            if (isV1Group(groupDirectory)) {
+    public static boolean containsV1Metadata(Path dir) throws IOException {
+        for (Path groupDir : MetadataDirectory.listGroups(dir)) {
+            if (isV1Group(groupDir)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isV1Group(Path groupDirectory) throws IOException {
-        Path snapshot = StoredLog.latestSnapshot(groupDirectory);
+    private static boolean isV1Group(Path groupDir) throws IOException {
+        Path snapshot = StoredLog.latestSnapshot(groupDir);
         if (snapshot != null) {
             return SnapshotCodec.isV1(Files.readAllBytes(snapshot));
         }
@@ -51,8 +51,7 @@ public final class V1MetadataConverter {
         List<ClusterCommand> commands = new ArrayList<>();
         try {
             StoredLog.forEachWithCommands(
-                    groupDirectory,
-                    each -> commands.add(CommandCodec.decodeV1(each).command()));
+                    groupDir, bytes -> commands.add(CommandCodec.decodeV1(bytes).command()));
         } catch (IOException | CodecException e) {
             return false;
         }
@@ -63,18 +62,18 @@ public final class V1MetadataConverter {
 
     /** Restores a Raft group that release 0.3.0 set aside because it mistook format 1 for corruption. */
     public static void restoreSetAsideGroup(MetadataSettings settings) throws IOException {
-        Path directory = settings.folder();
-        if (MetadataDirectory.hasLog(directory)) {
+        Path dir = settings.dir();
+        if (MetadataDirectory.hasLog(dir)) {
             return;
         }
-        for (Path path : MetadataDirectory.listGroups(directory.resolve("..").normalize())) {
+        for (Path path : MetadataDirectory.listGroups(dir.resolve("..").normalize())) {
             if (path.getFileName().toString().startsWith("metadata-damaged-") && isV1Group(path)) {
-                settings.files().writeEntry(MemberState.JoinState.NONE);
+                settings.files().writeJoinState(MemberState.JoinState.NONE);
                 Files.move(
                         path,
                         settings.groupDirectory(settings.readState().generation()),
                         StandardCopyOption.ATOMIC_MOVE);
-                AtomicFile.fsyncDirectory(directory);
+                AtomicFile.fsyncDirectory(dir);
                 return;
             }
         }
@@ -95,39 +94,39 @@ public final class V1MetadataConverter {
             convertGroup(source, target);
         } catch (CodecException e) {
             FormatVersionCheck.throwIfUnknownFormat(source, e);
-            throw corruptionError(from.folder(), e);
+            throw corruptionError(from.dir(), e);
         }
-        to.files().writeEntry(state.joinState());
+        to.files().writeJoinState(state.joinState());
         if (state.generation() > 0) {
             to.files().adoptGeneration(state.generation());
         }
         AtomicFile.fsyncDirectory(target);
-        AtomicFile.fsyncDirectory(to.folder());
+        AtomicFile.fsyncDirectory(to.dir());
         return StoredLog.readImage(target);
     }
 
-    private static IOException corruptionError(Path directory, CodecException cause) {
-        return new IOException(directory + " is corrupt (" + cause.getMessage()
+    private static IOException corruptionError(Path dir, CodecException cause) {
+        return new IOException(dir + " is corrupt (" + cause.getMessage()
                 + "). Restore it from a backup. Or, if a majority of the cluster runs without this node, move"
                 + " that directory away: the node then fetches the metadata from the others");
     }
 
     private static void convertGroup(Path source, Path target) throws IOException {
-        Path currentDirectory = Files.createDirectories(target.resolve("current"));
+        Path currentDir = Files.createDirectories(target.resolve("current"));
         for (Path path : FileTree.list(source.resolve("current"))) {
             LogSegmentPath segment = LogSegmentPath.matchLogSegment(path);
             if (segment != null) {
-                convertSegment(segment, currentDirectory.resolve(path.getFileName()));
+                convertSegment(segment, currentDir.resolve(path.getFileName()));
             } else if (!FileTree.isDirectory(path)) {
-                new AtomicFile(currentDirectory.resolve(path.getFileName())).write(Files.readAllBytes(path));
+                new AtomicFile(currentDir.resolve(path.getFileName())).write(Files.readAllBytes(path));
             }
         }
-        AtomicFile.fsyncDirectory(currentDirectory);
-        Path snapshotDirectory = Files.createDirectory(target.resolve("sm"));
+        AtomicFile.fsyncDirectory(currentDir);
+        Path snapshotDir = Files.createDirectory(target.resolve("sm"));
         Path snapshot = StoredLog.latestSnapshot(source);
         if (snapshot != null) {
             byte[] converted = SnapshotCodec.encode(SnapshotCodec.decodeV1(Files.readAllBytes(snapshot)));
-            new AtomicFile(snapshotDirectory.resolve(snapshot.getFileName())).write(converted);
+            new AtomicFile(snapshotDir.resolve(snapshot.getFileName())).write(converted);
         }
     }
 
@@ -138,11 +137,10 @@ public final class V1MetadataConverter {
         } catch (IOException e) {
             throw new CodecException(String.valueOf(e.getMessage()), e);
         }
-        ByteBuffer buffer = ByteBuffer.allocate(2 * RaftTuning.MAX_COMMAND_BYTES);
-        try (var out =
-                new SegmentedRaftLogOutputStream(target.toFile(), false, Long.MAX_VALUE, PREALLOCATED_BYTES, buffer)) {
-            for (LogEntryProto each : entries) {
-                out.write(convertEntry(each));
+        ByteBuffer buf = ByteBuffer.allocate(2 * RaftTuning.MAX_COMMAND_BYTES);
+        try (var out = new SegmentedRaftLogOutputStream(target.toFile(), false, Long.MAX_VALUE, PREALLOC_BYTES, buf)) {
+            for (LogEntryProto entry : entries) {
+                out.write(convertEntry(entry));
             }
             out.flush();
         }

@@ -156,8 +156,8 @@ public final class VoterRemoval {
      * or have rejoined and will soon register.
      */
     private void removeSurplusVoter(LocalRaftServer raft, ClusterImage image, long now) {
-        for (RaftPeer each : raft.currentVoters()) {
-            RaftPeerId voter = each.getId();
+        for (RaftPeer peer : raft.currentVoters()) {
+            RaftPeerId voter = peer.getId();
             NodeName node = new NodeName(voter.toString());
             boolean wasRemoved = removedNodes.contains(node);
             // A new cluster records the addresses of all its founders in a single command.

@@ -192,8 +192,8 @@ final class AdmissionQueue {
     private void requestCapacity() {
         long heldBytes = inFlightBytes + batchBytes;
         long bytes = 0;
-        for (Object each : waiting) {
-            long cost = cost(each);
+        for (Object entry : waiting) {
+            long cost = cost(entry);
             if (heldBytes + bytes > 0 && heldBytes + bytes + cost > QUANTUM_BYTES) {
                 break;
             }
@@ -208,10 +208,10 @@ final class AdmissionQueue {
     private void onGranted(AdmissionScheduler.Request grant) {
         request = null;
         try {
-            long remainingBytes = grant.bytes();
-            while (!waiting.isEmpty() && cost(waiting.element()) <= remainingBytes) {
+            long remaining = grant.bytes();
+            while (!waiting.isEmpty() && cost(waiting.element()) <= remaining) {
                 Object entry = dequeue();
-                remainingBytes -= cost(entry);
+                remaining -= cost(entry);
                 scheduler.acquire(windows, cost(entry));
                 admit(entry);
             }
@@ -308,7 +308,7 @@ final class AdmissionQueue {
 
     private static boolean isDeadLetter(Object entry) {
         return entry instanceof OriginMessage.Publish publish
-                && publish.message().origin() != null;
+                && publish.message().publishId() != null;
     }
 
     /** Returns whether the leader must reject the publish that it is currently being passed. */

@@ -40,7 +40,7 @@ final class AssignedReplicas {
     private final Map<Long, ReplicaState> recovered = new HashMap<>();
 
     /** The definitions from which the replicas were last configured. */
-    private DefinitionsImage configuredDefinitions = DefinitionsImage.EMPTY;
+    private DefinitionsImage configured = DefinitionsImage.EMPTY;
 
     private int nextLoopIndex;
     /** Number of data nodes, which determines the majority of a quorum queue. */
@@ -79,26 +79,26 @@ final class AssignedReplicas {
             reload(image);
             return;
         }
-        ReplicaSetFactory replicaSetFactory = new ReplicaSetFactory(image);
+        ReplicaSetFactory factory = new ReplicaSetFactory(image);
         if (!delta.nodes().isEmpty()) {
             context.setNodeNumbers(NodeNumbers.of(image));
             // Every leader needs the boots of all nodes, because publishes from an earlier boot are never resent.
-            applyAllPlacements(replicaSetFactory, image);
+            applyAllPlacements(factory, image);
         } else {
             for (ClusterDelta.PlacementChange change : delta.placements()) {
-                applyPlacement(change.incarnation(), change.after(), replicaSetFactory, image);
+                applyPlacement(change.incarnation(), change.after(), factory, image);
             }
         }
         for (VhostName vhost : delta.definitions().policies()) {
-            PolicyMatcher.affectedQueues(configuredDefinitions, image.definitions(), vhost)
+            PolicyMatcher.affectedQueues(configured, image.definitions(), vhost)
                     .forEach(queue -> configure(queue.name(), image));
         }
-        configuredDefinitions = image.definitions();
+        configured = image.definitions();
     }
 
     private void configureRoles(ClusterImage image) {
         for (VhostName vhost : image.definitions().internal().replications().keySet()) {
-            if (configuredDefinitions.role(vhost) != image.definitions().role(vhost)) {
+            if (configured.role(vhost) != image.definitions().role(vhost)) {
                 image.placements(vhost).forEach(placement -> configure(placement.queue(), image));
             }
         }
@@ -109,10 +109,10 @@ final class AssignedReplicas {
         context.setNodeNumbers(NodeNumbers.of(image));
         applyAllPlacements(new ReplicaSetFactory(image), image);
         replicas.all().forEach(replica -> configure(replica.name(), image));
-        configuredDefinitions = image.definitions();
+        configured = image.definitions();
     }
 
-    private void applyAllPlacements(ReplicaSetFactory replicaSetFactory, ClusterImage image) {
+    private void applyAllPlacements(ReplicaSetFactory factory, ClusterImage image) {
         for (LocalReplica replica : replicas.all()) {
             if (image.placement(replica.incarnation()) == null) {
                 close(replica, true);
@@ -120,14 +120,11 @@ final class AssignedReplicas {
         }
         image.placements()
                 .values()
-                .forEach(placement -> applyPlacement(placement.incarnation(), placement, replicaSetFactory, image));
+                .forEach(placement -> applyPlacement(placement.incarnation(), placement, factory, image));
     }
 
     private void applyPlacement(
-            long incarnation,
-            @Nullable QueuePlacement placement,
-            ReplicaSetFactory replicaSetFactory,
-            ClusterImage image) {
+            long incarnation, @Nullable QueuePlacement placement, ReplicaSetFactory factory, ClusterImage image) {
         Replica assigned = placement == null ? null : placement.replica(self);
         LocalReplica replica = replicas.find(incarnation);
         if (replica != null && (assigned == null || replica.generation() != assigned.generation())) {
@@ -137,11 +134,11 @@ final class AssignedReplicas {
         if (placement == null || assigned == null) {
             return;
         }
-        LocalReplica localReplica = replica == null ? open(placement, assigned, image) : replica;
-        ReplicaSet replicaSet = replicaSetFactory.create(placement);
-        localReplica.executor().execute(() -> localReplica.updatePlacement(replicaSet));
+        LocalReplica target = replica == null ? open(placement, assigned, image) : replica;
+        ReplicaSet replicaSet = factory.create(placement);
+        target.executor().execute(() -> target.updatePlacement(replicaSet));
         if (replica == null) {
-            localReplica.executor().execute(() -> earlyHellos.deliverTo(localReplica));
+            target.executor().execute(() -> earlyHellos.deliverTo(target));
         }
     }
 

@@ -51,13 +51,13 @@ final class BackfillReader {
             // Consumers may change the selection while we wait. The margin keeps the permit large enough.
             long reservedBytes = Math.max(bytes, Math.min(2 * bytes, LeaderSettings.DEFAULT.syncBatchBytes()));
             SyncScheduler scheduler = replica.context().syncScheduler;
-            SyncScheduler.Permit previousPermit = pendingPermits.put(
+            SyncScheduler.Permit previous = pendingPermits.put(
                     session.node(),
                     scheduler.submit(
                             new SyncScheduler.Request(link, session.missingCount(), reservedBytes),
                             newPermit -> replica.executor().execute(() -> resume(core, session, newPermit))));
-            if (previousPermit != null) {
-                scheduler.cancel(previousPermit);
+            if (previous != null) {
+                scheduler.cancel(previous);
             }
         }
     }

@@ -69,11 +69,11 @@ final class BodyEvictor {
     /** Pages out transient messages, and returns their total size. */
     private long pageOut() {
         long bytes = 0;
-        for (LiveMessage each : bodies.nextUnjournalled(MAX_PAGE_OUT_BYTES)) {
-            Message message = each.message();
+        for (LiveMessage entry : bodies.nextUnjournalled(MAX_PAGE_OUT_BYTES)) {
+            Message message = entry.message();
             // A persistent message of a durable queue is already being written to the journal.
-            if (message != null && !(replica.state().isDurable() && each.isPersistent())) {
-                lastPagedPosition = replica.disk().pageOut(each, message);
+            if (message != null && !(replica.state().isDurable() && entry.isPersistent())) {
+                lastPagedPosition = replica.disk().pageOut(entry, message);
                 bytes += message.memoryBytes();
             }
         }

@@ -27,7 +27,7 @@ final class ConfirmTrace {
     private final ReplicaContext context;
     private final CompletableFuture<MessageTrace> result = new CompletableFuture<>();
     private final List<MessageTrace.Step> steps = new ArrayList<>();
-    private final List<PendingStep> pendingSteps = new ArrayList<>();
+    private final List<PendingStep> pending = new ArrayList<>();
     private MessageId tracedId = MessageId.ZERO;
     private long acceptedAt;
 
@@ -51,19 +51,19 @@ final class ConfirmTrace {
         boolean needsFsync = message.isPersistent() && core.state().isDurable();
         addStep(0L, self, "accepted " + message.body().length + " bytes, " + (needsFsync ? "persistent" : "transient"));
         if (needsFsync) {
-            pendingSteps.add(new PendingStep(self, "on disk", core.state()::durableEnd));
+            pending.add(new PendingStep(self, "on disk", core.state()::durableEnd));
         }
         for (MirrorSession session : core.sessions()) {
-            pendingSteps.add(
+            pending.add(
                     needsFsync
                             ? new PendingStep(session.node(), "on disk", session::durable)
                             : new PendingStep(session.node(), "received", session::received));
         }
-        pendingSteps.add(new PendingStep(self, "committed", needsFsync ? core::durable : core::committed));
+        pending.add(new PendingStep(self, "committed", needsFsync ? core::durable : core::committed));
     }
 
     void checkProgress() {
-        for (Iterator<PendingStep> iterator = pendingSteps.iterator(); iterator.hasNext(); ) {
+        for (Iterator<PendingStep> iterator = pending.iterator(); iterator.hasNext(); ) {
             PendingStep step = iterator.next();
             if (step.progress().get().compareTo(tracedId) >= 0) {
                 iterator.remove();
@@ -81,8 +81,8 @@ final class ConfirmTrace {
 
     /** Completes the trace when the message is committed, the timeout expires or the leadership ends. */
     void finish() {
-        pendingSteps.forEach(step -> addStep(null, step.node(), step.description()));
-        pendingSteps.clear();
+        pending.forEach(step -> addStep(null, step.node(), step.description()));
+        pending.clear();
         result.complete(new MessageTrace(List.copyOf(steps)));
     }
 

@@ -51,12 +51,11 @@ final class CorruptBodyRepairer {
     }
 
     /** Called when a read fails. The reader retries periodically, so this is called repeatedly per message. */
-    void repair(BodyReader.Request failedRead) {
-        LiveMessage entry = replica.state().queue().live().get(failedRead.id());
-        boolean isRepairUnneeded =
-                entry == null || entry.message() != null || entry.position() != failedRead.position();
-        if (!isRepairUnneeded && !isClosed && idsInRepair.add(failedRead.id())) {
-            fetch(failedRead.id());
+    void repair(BodyReader.Request read) {
+        LiveMessage entry = replica.state().queue().live().get(read.id());
+        boolean isObsolete = entry == null || entry.message() != null || entry.position() != read.position();
+        if (!isObsolete && !isClosed && idsInRepair.add(read.id())) {
+            fetch(read.id());
         }
     }
 

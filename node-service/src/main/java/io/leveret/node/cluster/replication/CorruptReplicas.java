@@ -54,8 +54,8 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                 .collect(Collectors.toMap(QueuePlacement::incarnation, placement -> describe(placement.replica(self))));
     }
 
-    private String describe(@Nullable Replica localReplica) {
-        String reason = localReplica == null ? null : reasons.get(localReplica.generation());
+    private String describe(@Nullable Replica replica) {
+        String reason = replica == null ? null : reasons.get(replica.generation());
         return reason == null
                 ? "this node may have lost messages to disk corruption: part of the journal is unreadable"
                 : "this node has lost messages to disk corruption: " + reason;
@@ -65,7 +65,7 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
     void log(ClusterImage image, NodeName self) {
         List<QueuePlacement> queues = affectedQueues(image, self);
         for (QueuePlacement placement : queues.subList(0, Math.min(MAX_LOGGED_QUEUES, queues.size()))) {
-            List<NodeName> otherNodes = placement.replicas().stream()
+            List<NodeName> others = placement.replicas().stream()
                     .map(Replica::node)
                     .filter(node -> !node.equals(self))
                     .toList();
@@ -73,9 +73,9 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                     "queue {}: {}. {}",
                     placement.queue(),
                     describe(placement.replica(self)),
-                    otherNodes.isEmpty()
+                    others.isEmpty()
                             ? "No other node has a copy, so the queue serves what is left"
-                            : "The missing messages are recovered from the replicas on " + otherNodes);
+                            : "The missing messages are recovered from the replicas on " + others);
         }
         if (queues.size() > MAX_LOGGED_QUEUES) {
             LOG.error("{} more queues are affected", queues.size() - MAX_LOGGED_QUEUES);

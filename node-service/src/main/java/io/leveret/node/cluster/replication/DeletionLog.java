@@ -38,7 +38,7 @@ final class DeletionLog implements MetadataListener {
     private final long boot;
     private final Consumer<String> log;
     /** Causes of the proposed deletions, by incarnation. */
-    private final Map<Long, Cause> expectedDeletions = new ConcurrentHashMap<>();
+    private final Map<Long, Cause> expected = new ConcurrentHashMap<>();
 
     DeletionLog(NodeName self, long boot, Consumer<String> log) {
         this.self = self;
@@ -47,12 +47,12 @@ final class DeletionLog implements MetadataListener {
     }
 
     void expect(long incarnation, Cause cause) {
-        expectedDeletions.put(incarnation, cause);
+        expected.put(incarnation, cause);
     }
 
     /** Must be called when the leadership ends. */
     void cancel(long incarnation) {
-        expectedDeletions.remove(incarnation);
+        expected.remove(incarnation);
     }
 
     @Override
@@ -88,7 +88,7 @@ final class DeletionLog implements MetadataListener {
     private Set<QueueName> deletedBy(Cause cause, ClusterDelta delta) {
         Set<QueueName> names = new HashSet<>();
         for (ClusterDelta.PlacementChange change : delta.placements()) {
-            if (change.after() == null && expectedDeletions.get(change.incarnation()) == cause) {
+            if (change.after() == null && expected.get(change.incarnation()) == cause) {
                 names.add(change.queue());
             }
         }
@@ -117,7 +117,7 @@ final class DeletionLog implements MetadataListener {
         log.accept(Stream.of(
                         formatList("queue", sorted, queue -> queue.name() + " (" + kind(queue) + ")"),
                         formatList("exchange", exchanges, exchange -> exchange.name() + " (" + kind(exchange) + ")"))
-                .filter(each -> !each.isEmpty())
+                .filter(list -> !list.isEmpty())
                 .collect(Collectors.joining("; and ", cause + ", which deleted ", "")));
     }
 

@@ -48,8 +48,8 @@ public final class DeliveredIdsFile {
     DeliveredIdsFile() {}
 
     /** Throws {@code UnknownFormatException} if the file has an unsupported version. Does not modify it. */
-    public static void checkVersion(Path dataDirectory) throws IOException {
-        Path file = dataDirectory.resolve(FILE_NAME);
+    public static void checkVersion(Path dataDir) throws IOException {
+        Path file = dataDir.resolve(FILE_NAME);
         try {
             new AtomicFile(file).read().ifPresent(DeliveredIdsFile::openReader);
         } catch (CodecException e) {
@@ -64,14 +64,14 @@ public final class DeliveredIdsFile {
     }
 
     /** Reads and deletes the file. Blocks. Must be called before any queue starts serving. */
-    public void loadAndDelete(Path dataDirectory) throws IOException {
-        Path file = dataDirectory.resolve(FILE_NAME);
+    public void loadAndDelete(Path dataDir) throws IOException {
+        Path file = dataDir.resolve(FILE_NAME);
         Optional<byte[]> bytes = new AtomicFile(file).read();
         if (bytes.isEmpty()) {
             return;
         }
         Files.delete(file);
-        AtomicFile.fsyncDirectory(dataDirectory);
+        AtomicFile.fsyncDirectory(dataDir);
         try {
             RecordReader in = openReader(bytes.get());
             for (int remaining = in.getCount(); remaining > 0; remaining--) {
@@ -83,7 +83,7 @@ public final class DeliveredIdsFile {
     }
 
     /** Writes the file. Blocks. Must be called after {@link LocalReplicas#stopDeliveries}. */
-    public void save(Path dataDirectory) {
+    public void save(Path dataDir) {
         Map<Long, DeliveryRecord> entries = Map.copyOf(recorded);
         if (entries.isEmpty()) {
             return;
@@ -97,7 +97,7 @@ public final class DeliveredIdsFile {
             out.putRanges(entry.delivered());
         });
         try {
-            new AtomicFile(dataDirectory.resolve(FILE_NAME)).write(out.finishWithChecksum());
+            new AtomicFile(dataDir.resolve(FILE_NAME)).write(out.finishWithChecksum());
         } catch (IOException e) {
             LOG.warn(
                     "cannot save the delivery state, so all messages will be marked"

@@ -22,7 +22,7 @@ final class EarlyHelloBuffer {
     private record BufferedHello(PeerLink link, int node, ReplicaMessage.Hello hello) {}
 
     private final ReplicaRegistry replicas;
-    private final Map<Long, List<BufferedHello>> hellosByIncarnation = new LinkedHashMap<>();
+    private final Map<Long, List<BufferedHello>> hellos = new LinkedHashMap<>();
 
     EarlyHelloBuffer(ReplicaRegistry replicas) {
         this.replicas = replicas;
@@ -35,11 +35,11 @@ final class EarlyHelloBuffer {
         if (replica != null && replica.hasPlacement()) {
             return replica;
         }
-        List<BufferedHello> buffered = hellosByIncarnation.computeIfAbsent(incarnation, key -> new ArrayList<>());
-        buffered.removeIf(each -> each.node == node);
+        List<BufferedHello> buffered = hellos.computeIfAbsent(incarnation, key -> new ArrayList<>());
+        buffered.removeIf(other -> other.node == node);
         buffered.add(new BufferedHello(link, node, hello));
-        if (hellosByIncarnation.size() > MAX_QUEUES) {
-            hellosByIncarnation.remove(hellosByIncarnation.keySet().iterator().next());
+        if (hellos.size() > MAX_QUEUES) {
+            hellos.remove(hellos.keySet().iterator().next());
         }
         return null;
     }
@@ -55,7 +55,7 @@ final class EarlyHelloBuffer {
     }
 
     private synchronized List<BufferedHello> drain(long incarnation) {
-        List<BufferedHello> buffered = hellosByIncarnation.remove(incarnation);
+        List<BufferedHello> buffered = hellos.remove(incarnation);
         return buffered == null ? List.of() : buffered;
     }
 }

@@ -21,34 +21,34 @@ final class FailureHistory {
      * @param count the number of consecutive failures, each within an hour of the previous one
      * @param reason a description for clients and operators
      */
-    record ReplicaFailure(int count, String reason, long failedAtNanos, long backoffNanos) {
+    record Failure(int count, String reason, long failedAtNanos, long backoffNanos) {
         boolean isBackoffElapsed(long nowNanos) {
             return nowNanos - failedAtNanos >= backoffNanos;
         }
     }
 
     private final long initialBackoffNanos;
-    private final Map<Long, ReplicaFailure> lastFailures = new ConcurrentHashMap<>();
+    private final Map<Long, Failure> lastFailures = new ConcurrentHashMap<>();
 
     FailureHistory(long initialBackoffNanos) {
         this.initialBackoffNanos = initialBackoffNanos;
     }
 
     /** Records a failure of the replica of the given queue. */
-    ReplicaFailure recordFailure(long incarnation, String reason, long nowNanos) {
+    Failure recordFailure(long incarnation, String reason, long nowNanos) {
         lastFailures.values().removeIf(failure -> nowNanos - failure.failedAtNanos >= RETENTION_NANOS);
-        ReplicaFailure previous = lastFailures.get(incarnation);
+        Failure previous = lastFailures.get(incarnation);
         int count = previous == null ? 1 : previous.count + 1;
-        ReplicaFailure failure =
-                new ReplicaFailure(count, reason, nowNanos, initialBackoffNanos << Math.min(count - 1, MAX_DOUBLINGS));
+        Failure failure =
+                new Failure(count, reason, nowNanos, initialBackoffNanos << Math.min(count - 1, MAX_DOUBLINGS));
         lastFailures.put(incarnation, failure);
         return failure;
     }
 
     /** Returns the last failure if its backoff has not elapsed yet, otherwise null. */
     @Nullable
-    ReplicaFailure failureInBackoff(long incarnation, long nowNanos) {
-        ReplicaFailure failure = lastFailures.get(incarnation);
+    Failure failureInBackoff(long incarnation, long nowNanos) {
+        Failure failure = lastFailures.get(incarnation);
         return failure == null || failure.isBackoffElapsed(nowNanos) ? null : failure;
     }
 }

@@ -62,8 +62,8 @@ final class JournalRecovery implements RecoveryVisitor {
         return incarnations.getOrDefault(generation, 0L);
     }
 
-    private RecoveredStream getOrCreateStream(long streamId) {
-        return streams.computeIfAbsent(streamId, each -> new RecoveredStream(new ReplicaState(true), null));
+    private RecoveredStream getOrCreate(long streamId) {
+        return streams.computeIfAbsent(streamId, key -> new RecoveredStream(new ReplicaState(true), null));
     }
 
     @Override
@@ -91,7 +91,7 @@ final class JournalRecovery implements RecoveryVisitor {
     @Override
     public boolean onStoredRecord(long stream, long position, int type, ByteBuffer metadata, int payloadBytes) {
         boolean isCheckpointLost = streamsWithoutCheckpoint.contains(stream);
-        RecoveredStream recovered = isCheckpointLost ? getOrCreateStream(stream) : streams.get(stream);
+        RecoveredStream recovered = isCheckpointLost ? getOrCreate(stream) : streams.get(stream);
         if (recovered == null || type == ReplicaDisk.PAGED) {
             return false;
         }
@@ -113,13 +113,13 @@ final class JournalRecovery implements RecoveryVisitor {
         }
         if (type == ReplicaDisk.BEGIN) {
             incarnations.put(stream, payload.getLong(payload.position()));
-            getOrCreateStream(stream);
+            getOrCreate(stream);
             return;
         }
         if (!streams.containsKey(stream)) {
             onCorruption(stream, "its first record is missing");
         }
-        ReplicaState state = getOrCreateStream(stream).state;
+        ReplicaState state = getOrCreate(stream).state;
         ReplicaRecord record;
         try {
             record = ReplicaRecordCodec.decode(payload);

@@ -16,9 +16,9 @@ final class LastCommitTracker {
     }
 
     /** @param hasUncommitted whether there are uncommitted events */
-    void sample(long nowNanos, MessageId currentCommitted, boolean hasUncommitted) {
-        if (!currentCommitted.equals(lastCommitted)) {
-            lastCommitted = currentCommitted;
+    void sample(long nowNanos, MessageId committed, boolean hasUncommitted) {
+        if (!committed.equals(lastCommitted)) {
+            lastCommitted = committed;
             committedAtNanos = nowNanos;
         }
         // An idle leader is sampled rarely, so the time before this sample does not count as a stall.

@@ -17,14 +17,14 @@ final class LeaderProposals implements MetadataProposals {
 
     @Override
     public void proposeOpen(long epoch) {
-        context.proposalBatcher.open(incarnation, epoch);
+        context.proposals.open(incarnation, epoch);
     }
 
     @Override
     public void proposeJoin(MirrorSession session, long epoch, long version) {
         NodeName node = context.nodeNumbers().name(session.node());
         if (node != null) {
-            context.proposalBatcher.join(new ClusterCommand.Join.Step(
+            context.proposals.join(new ClusterCommand.Join.Step(
                     incarnation,
                     node,
                     epoch,
@@ -38,7 +38,7 @@ final class LeaderProposals implements MetadataProposals {
     public void proposeShrink(int node, long epoch) {
         NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposalBatcher.shrink(incarnation, name, epoch);
+            context.proposals.shrink(incarnation, name, epoch);
         }
     }
 
@@ -46,7 +46,7 @@ final class LeaderProposals implements MetadataProposals {
     public void proposeMove(int node, long epoch, long version) {
         NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposalBatcher.move(incarnation, name, epoch, version);
+            context.proposals.move(incarnation, name, epoch, version);
         }
     }
 
@@ -54,7 +54,7 @@ final class LeaderProposals implements MetadataProposals {
     public void proposeMergeDone(int node, long epoch, long version) {
         NodeName name = context.nodeNumbers().name(node);
         if (name != null) {
-            context.proposalBatcher.mergeDone(incarnation, name, epoch, version);
+            context.proposals.mergeDone(incarnation, name, epoch, version);
         }
     }
 }

@@ -69,7 +69,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private final MirrorStreams streams;
     private final BackfillReader backfillReader;
     private final LeaderDriver driver;
-    private final AdmissionQueue admissionQueue;
+    private final AdmissionQueue admission;
     private final QueueDeleter deleter;
     private final AutoDelete autoDelete;
     private final CorruptBodyRepairer bodyRepairer;
@@ -98,7 +98,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.backfillReader = new BackfillReader(replica);
         ReplicaState state = replica.state();
         MessageId inheritedEnd = state.end();
-        IdRangeSet deliveredBeforeRestart = context.deliveredIdsFile.takeDelivered(replica.generation(), placement);
+        IdRangeSet recordedIds = context.deliveredIdsFile.takeDelivered(replica.generation(), placement);
         this.core = new LeaderCore(
                 state, placement, policy.replication(), this, new LeaderProposals(replica.incarnation(), context));
         core.setReplicatedCheck(
@@ -119,9 +119,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                         // Delayed messages leave through the dead-letter sink, but must not be counted as dead letters.
                         policy.queue().isDelayQueue() ? sink : context.totals.withCounters(sink),
                         inheritedEnd,
-                        deliveredBeforeRestart == null
-                                ? Handover.of(state, placement).delivered()
-                                : deliveredBeforeRestart,
+                        recordedIds == null ? Handover.of(state, placement).delivered() : recordedIds,
                         this),
                 policy.queue());
         this.restoreHandler = new RestoreHandler(core, queue, policy.queue());
@@ -129,13 +127,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         this.driver = new LeaderDriver(
                 core,
                 queue,
-                (entries, onRead) -> disk.readCopies(
-                        entries, readCopies -> replica.executor().run(() -> onRead.accept(readCopies))),
+                (entries, onRead) ->
+                        disk.readCopies(entries, copies -> replica.executor().run(() -> onRead.accept(copies))),
                 policy.mode(),
                 PlannedMove.DEFAULT_TIMEOUTS,
                 () -> context.deliveredIdsFile.isRecorded(replica.generation()));
         Runnable scheduleEndOfBatch = () -> replica.endOfBatchTask().schedule();
-        this.admissionQueue = new AdmissionQueue(
+        this.admission = new AdmissionQueue(
                 replica, core, driver::onOriginMessage, () -> queue().throttlePublishes(scheduleEndOfBatch));
         this.deleter = new QueueDeleter(replica, queue, placement.epoch());
         // Only a queue's first epoch is already open when its leader starts.
@@ -145,8 +143,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 context.settings.autoDeleteGraceNanos(),
                 placement.isOpened(),
                 deleter);
-        this.delayedFlush =
-                disk.loop().shortDelay().newTask(replica.executor().withErrorHandling(this::runDelayedFlush));
+        this.delayedFlush = disk.loop().shortDelay().newTask(replica.executor().withErrorHandling(this::flushAll));
         this.lagCheck = disk.loop().lagCheckTimer().newTask(replica.executor().withErrorHandling(this::checkLag));
     }
 
@@ -184,11 +181,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     void onOriginMessage(OriginMessage.ToLeader message) {
-        admissionQueue.add(message);
+        admission.add(message);
     }
 
     AdmissionQueue admissionQueue() {
-        return admissionQueue;
+        return admission;
     }
 
     void restore(RestorePage page, CompletableFuture<RestorePage.Progress> future) {
@@ -203,8 +200,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** See {@link LeaderDriver#handleCopyRequest}. */
     void handleCopyRequest(QueueCopyRequest request, AtomicLong budget, Consumer<QueueCopyResponse> callback) {
-        if (request instanceof QueueCopyRequest.SetConsumerStatus statusUpdate) {
-            autoDelete.setInUseRemotely(statusUpdate.isInUse() && replica.isAutoDelete());
+        if (request instanceof QueueCopyRequest.SetConsumerStatus update) {
+            autoDelete.setInUseRemotely(update.isInUse() && replica.isAutoDelete());
         }
         if (request instanceof QueueCopyRequest.SetConsumerStatus
                 || request instanceof QueueCopyRequest.GetConsumerStatus) {
@@ -243,7 +240,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     /** Called at the end of each batch. Commits, responds to origins, and sends the batch's events to the mirrors. */
     void endOfBatch() {
-        admissionQueue.endOfBatch();
+        admission.endOfBatch();
         driver.endOfBatch();
         if (trace != null) {
             trace.checkProgress();
@@ -276,7 +273,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
     }
 
-    private void runDelayedFlush() {
+    private void flushAll() {
         if (!isClosed) {
             streams.flushAll(core);
         }
@@ -290,13 +287,13 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     void tick(long nowNanos) {
         driver.tick(nowNanos);
-        admissionQueue.tick(nowNanos);
+        admission.tick(nowNanos);
         sampleCommits(nowNanos);
     }
 
     /** Returns whether no timeout is pending. */
     boolean isIdle() {
-        return core.isIdle() && admissionQueue.isEmpty() && !plannedMove().isInProgress();
+        return core.isIdle() && admission.isEmpty() && !plannedMove().isInProgress();
     }
 
     private void sampleCommits(long nowNanos) {
@@ -348,26 +345,19 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     private ReplicationStatus.Mirror mirrorStatus(MirrorSession session, NodeName node) {
-        long missingCount = session.missingCount();
+        long missing = session.missingCount();
         LiveMessages live = replica.state().queue().live();
-        long averageBodyBytes = live.bytes() / Math.max(1, live.count());
+        long averageBytes = live.bytes() / Math.max(1, live.count());
         long events = session.unackedEvents(replica.state().end());
         long bytes = windows.unackedBytes(session);
         if (!session.isSynchronising) {
             syncRates.remove(session.node());
-            return new ReplicationStatus.Mirror(
-                    node, missingCount, false, missingCount * averageBodyBytes, 0, events, bytes);
+            return new ReplicationStatus.Mirror(node, missing, false, missing * averageBytes, 0, events, bytes);
         }
-        SyncRateMeter rateMeter = syncRates.computeIfAbsent(session.node(), key -> new SyncRateMeter());
-        long messagesPerSecond = rateMeter.sample(context.clock.nanoTime(), missingCount);
+        SyncRateMeter meter = syncRates.computeIfAbsent(session.node(), key -> new SyncRateMeter());
+        long messagesPerSecond = meter.sample(context.clock.nanoTime(), missing);
         return new ReplicationStatus.Mirror(
-                node,
-                missingCount,
-                true,
-                missingCount * averageBodyBytes,
-                messagesPerSecond * averageBodyBytes,
-                events,
-                bytes);
+                node, missing, true, missing * averageBytes, messagesPerSecond * averageBytes, events, bytes);
     }
 
     /** Pauses this leader when the node loses the majority, and resumes it afterwards. */
@@ -393,7 +383,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         }
         ReplicaSet.Replica mirror = placement.replica(context.nodeNumbers().number(node));
         if (mirror != null && mirror.generation() == generation && !mirror.isAbandoned()) {
-            context.proposalBatcher.rebuild(replica.incarnation(), node, core.epoch(), generation);
+            context.proposals.rebuild(replica.incarnation(), node, core.epoch(), generation);
         }
     }
 
@@ -403,7 +393,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
 
     void close() {
         isClosed = true;
-        admissionQueue.close();
+        admission.close();
         if (trace != null) {
             trace.finish();
         }
@@ -417,8 +407,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     /** Ends the leadership and cancels the consumers, because the replica has failed and no other can lead. */
-    void closeWithoutSuccessor() {
-        admissionQueue.close(); // first, because the failed queue may throw, and other queues share the windows
+    void cancelAndClose() {
+        admission.close(); // first, because the failed queue may throw, and other queues share the windows
         queue.cancelAndClose(Subscriber.CancelReason.QUEUE_UNAVAILABLE);
         close();
     }
@@ -520,7 +510,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     @Override
     public @Nullable MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
 
-        if (admissionQueue.isShedding()) {
+        if (admission.isShedding()) {
             return null;
         }
         restoreHandler.beforePublish();

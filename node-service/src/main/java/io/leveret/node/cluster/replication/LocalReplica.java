@@ -177,9 +177,9 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     private void assumeRole(ReplicaSet newPlacement) {
-        Leadership currentLeadership = leadership;
-        if (currentLeadership != null && !currentLeadership.core().updatePlacement(newPlacement)) {
-            stopLeading(currentLeadership);
+        Leadership current = leadership;
+        if (current != null && !current.core().updatePlacement(newPlacement)) {
+            stopLeading(current);
         }
         if (leadership == null && newPlacement.leader() == components.context().localNodeNumber()) {
             becomeLeader(newPlacement);
@@ -256,12 +256,12 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             return;
         }
         isClosed = true;
-        Leadership currentLeadership = leadership;
-        if (currentLeadership != null) {
+        Leadership current = leadership;
+        if (current != null) {
             if (isDeleted) {
-                currentLeadership.queue().cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
+                current.queue().cancelAndClose(Subscriber.CancelReason.QUEUE_DELETED);
             }
-            stopLeading(currentLeadership);
+            stopLeading(current);
         }
         if (mirroring != null) {
             stopMirroring(mirroring);
@@ -292,10 +292,10 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** Moves the leadership of the given epoch to another in-sync replica. */
     void moveLeadershipTo(NodeName target, long epoch) {
-        Leadership currentLeadership = leadership(epoch);
-        if (currentLeadership != null) {
+        Leadership current = leadership(epoch);
+        if (current != null) {
             successorSelector.startMoveTo(
-                    currentLeadership.plannedMove(),
+                    current.plannedMove(),
                     components.context().nodeNumbers().number(target),
                     components.context().clock.nanoTime());
             components.endOfBatchTask().schedule();
@@ -311,13 +311,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** Handles a message from a local or remote origin. */
     public void onOriginMessage(OriginMessage.ToLeader message) {
-        Leadership currentLeadership = leadership;
+        Leadership current = leadership;
         if (rebuild.unavailableReason() != null) {
             rebuild.refuse(message, components);
-        } else if (currentLeadership == null) {
+        } else if (current == null) {
             components.sendToOrigin(new OriginMessage.NotLeader(message.channel(), message.epoch(), message.session()));
         } else {
-            currentLeadership.onOriginMessage(message);
+            current.onOriginMessage(message);
             components.endOfBatchTask().schedule();
         }
     }
@@ -332,11 +332,11 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     /** Runs a basic.get, after earlier publishes only if they could change its result. Call on the executor. */
-    public void runGet(Runnable getTask) {
+    public void runGet(Runnable task) {
         if (hasWaitingPublishes() && isHeadStable()) {
-            getTask.run();
+            task.run();
         } else {
-            runAfterPublishes(getTask);
+            runAfterPublishes(task);
         }
     }
 
@@ -483,13 +483,13 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    void reclaim(ReclaimRequest reclaimRequest) {
+    void reclaim(ReclaimRequest request) {
         if (isClosed) {
-            reclaimRequest.dropStream();
+            request.dropStream();
         } else if (rebuild.isRecovering()) {
-            rebuild.deferReclaim(reclaimRequest);
+            rebuild.deferReclaim(request);
         } else {
-            disk().reclaim(reclaimRequest);
+            disk().reclaim(request);
         }
     }
 
@@ -519,7 +519,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
             LOG.debug("queue {} is out of service already", name(), cause);
             return;
         }
-        Leadership currentLeadership = leadership;
+        Leadership current = leadership;
         leadership = null;
         isLeading = false;
         successorSelector.reset();
@@ -528,13 +528,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
         rebuild.start(cause);
         wake();
-        if (currentLeadership != null) {
-            components
-                    .executor()
-                    .runIsolated(
-                            unavailableReason() == null
-                                    ? currentLeadership::close
-                                    : currentLeadership::closeWithoutSuccessor);
+        if (current != null) {
+            components.executor().runIsolated(unavailableReason() == null ? current::close : current::cancelAndClose);
         }
         disk().close();
         rebuild.recoverState(components.executor(), state().isDurable(), this::onRecovered);
@@ -572,11 +567,11 @@ public final class LocalReplica implements ReplicaLoop.Listener {
 
     /** Runs the action on the leader. Returns false if this node does not lead the queue. */
     boolean runOnLeader(Consumer<LeaderCore> action) {
-        Leadership currentLeadership = leadership;
-        if (currentLeadership == null) {
+        Leadership current = leadership;
+        if (current == null) {
             return false;
         }
-        action.accept(currentLeadership.core());
+        action.accept(current.core());
         components.endOfBatchTask().schedule();
         return true;
     }

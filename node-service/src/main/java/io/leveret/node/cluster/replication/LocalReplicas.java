@@ -67,7 +67,7 @@ public final class LocalReplicas {
     private final ReplicaRegistry replicas = new ReplicaRegistry();
     private final ReplicaContext context;
     private final List<ReplicaLoop> loops;
-    private final AssignedReplicas assignedReplicas;
+    private final AssignedReplicas assigned;
     private final NodeUpProposer nodeUpProposer;
     private final PlannedMoveRequests moveRequests;
     private final CompletableFuture<Void> servingFuture = new CompletableFuture<>();
@@ -79,28 +79,27 @@ public final class LocalReplicas {
     private boolean isServing;
     private boolean isStopping;
 
-    public LocalReplicas(Dependencies dependencies) {
-        this.store = dependencies.store();
-        this.executor = dependencies.loops().get(0);
-        Journal journal = dependencies.journal();
-        PeerTransport transport = dependencies.transport();
+    public LocalReplicas(Dependencies deps) {
+        this.store = deps.store();
+        this.executor = deps.loops().get(0);
+        Journal journal = deps.journal();
+        PeerTransport transport = deps.transport();
         this.context = new ReplicaContext(
                 store,
                 journal,
                 transport,
-                dependencies.clock(),
-                dependencies.settings(),
+                deps.clock(),
+                deps.settings(),
                 new ProposalBatcher(store, executor),
                 new ReplicaBodyFetcher(replicas, transport, executor),
                 new RebuildRequests(replicas, transport, executor));
-        Duration lagCheckInterval =
-                Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkIntervalNanos());
-        this.loops = dependencies.loops().stream()
-                .map(executor -> new ReplicaLoop(executor, journal, lagCheckInterval))
+        Duration lagInterval = Duration.ofNanos(context.eviction == null ? 0 : context.eviction.checkIntervalNanos());
+        this.loops = deps.loops().stream()
+                .map(executor -> new ReplicaLoop(executor, journal, lagInterval))
                 .toList();
         EarlyHelloBuffer earlyHellos = new EarlyHelloBuffer(replicas);
-        this.assignedReplicas = new AssignedReplicas(context, replicas, earlyHellos, loops);
-        this.nodeUpProposer = new NodeUpProposer(store, executor, dependencies.role(), this::startServing);
+        this.assigned = new AssignedReplicas(context, replicas, earlyHellos, loops);
+        this.nodeUpProposer = new NodeUpProposer(store, executor, deps.role(), this::startServing);
         this.moveRequests = new PlannedMoveRequests(replicas, store, transport, executor);
         ReplicationService service = new ReplicationService(replicas, earlyHellos, context);
         transport.register(PeerServiceId.REPLICAS, service);
@@ -147,14 +146,10 @@ public final class LocalReplicas {
      * Runs {@link StartupReplicaReport#applyRetention} on the calling thread. Must be called after the metadata has
      * caught up and before {@link #start}.
      */
-    public void applyRetention(StoredMetadata storedMetadata, boolean isReturning, SetAsideStore setAside)
+    public void applyRetention(StoredMetadata metadata, boolean isReturning, SetAsideStore setAside)
             throws IOException {
         startupReport = StartupReplicaReport.applyRetention(
-                Objects.requireNonNull(storedReplicas),
-                retention(store.cluster()),
-                storedMetadata,
-                isReturning,
-                setAside);
+                Objects.requireNonNull(storedReplicas), retention(store.cluster()), metadata, isReturning, setAside);
     }
 
     private ReplicaRetentionPolicy retention(ClusterImage image) {
@@ -261,7 +256,7 @@ public final class LocalReplicas {
             return;
         }
         rejoinIfMarkedDown();
-        assignedReplicas.apply(delta, image);
+        assigned.apply(delta, image);
         context.lossTracker.onMetadataChanged(delta, image, store.localNode());
     }
 
@@ -287,7 +282,7 @@ public final class LocalReplicas {
         CorruptReplicas corrupt = recovered.corruptReplicas();
         corrupt.log(image, store.localNode());
         context.lossTracker.recordStartupLosses(corrupt.descriptions(image, store.localNode()));
-        assignedReplicas.open(recovered.states(), image);
+        assigned.open(recovered.states(), image);
         nodeUpProposer.setReport(StartupReplicaReport.EMPTY);
         // The first reclaim rewrites the manifest. Any earlier, and a restart would miss corruption in the old one.
         context.journal.setReclaimHandler(new ReplicaReclaimHandler(replicas, executor));
@@ -443,11 +438,11 @@ public final class LocalReplicas {
     public List<ReplicaProblem> failures() {
         List<ReplicaProblem> failures = new ArrayList<>();
         for (LocalReplica replica : replicas.all()) {
-            String failureReason = replica.failureReason();
-            String reason = failureReason == null ? context.lossTracker.reason(replica.incarnation()) : failureReason;
+            String failure = replica.failureReason();
+            String reason = failure == null ? context.lossTracker.reason(replica.incarnation()) : failure;
             if (reason != null) {
                 failures.add(new ReplicaProblem(
-                        replica.name(), replica.unavailableReason() != null, failureReason != null, reason));
+                        replica.name(), replica.unavailableReason() != null, failure != null, reason));
             }
         }
         return failures;

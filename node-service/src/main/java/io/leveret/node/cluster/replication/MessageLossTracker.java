@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 final class MessageLossTracker {
     private record Loss(String reason, boolean isPermanent) {}
 
-    private final Map<Long, Loss> lossesByQueue = new ConcurrentHashMap<>();
+    private final Map<Long, Loss> losses = new ConcurrentHashMap<>();
 
     /** Records the losses detected at startup, given as a description per queue incarnation. */
     void recordStartupLosses(Map<Long, String> reasons) {
-        reasons.forEach((incarnation, reason) -> lossesByQueue.put(incarnation, new Loss(reason, false)));
+        reasons.forEach((incarnation, reason) -> losses.put(incarnation, new Loss(reason, false)));
     }
 
     /** Records that a message was dropped because no replica can read it. */
     void recordDropped(long incarnation, MessageId id) {
-        lossesByQueue.put(
+        losses.put(
                 incarnation,
                 new Loss("messages were corrupt on every replica and are lost, the last one is " + id, true));
     }
@@ -33,22 +33,20 @@ final class MessageLossTracker {
     /** Returns a description of the queue's loss, or null if there is none. */
     @Nullable
     String reason(long incarnation) {
-        Loss loss = lossesByQueue.get(incarnation);
+        Loss loss = losses.get(incarnation);
         return loss == null ? null : loss.reason;
     }
 
     /** Removes the losses that have been repaired, or whose replica no longer exists. */
     void onMetadataChanged(ClusterDelta delta, ClusterImage image, NodeName self) {
         if (delta.isReload()) {
-            lossesByQueue
-                    .entrySet()
-                    .removeIf(entry -> isResolved(entry.getValue(), image.placement(entry.getKey()), self));
+            losses.entrySet().removeIf(entry -> isResolved(entry.getValue(), image.placement(entry.getKey()), self));
             return;
         }
         for (ClusterDelta.PlacementChange change : delta.placements()) {
-            Loss loss = lossesByQueue.get(change.incarnation());
+            Loss loss = losses.get(change.incarnation());
             if (loss != null && isResolved(loss, change.after(), self)) {
-                lossesByQueue.remove(change.incarnation());
+                losses.remove(change.incarnation());
             }
         }
     }

@@ -43,7 +43,7 @@ final class MirrorStreams {
     private MessageId lastEvent = MessageId.ZERO;
 
     /** The sessions that have not been sent the latest commit point. */
-    private List<MirrorSession> sessionsAwaitingCommit = List.of();
+    private List<MirrorSession> awaitingCommit = List.of();
 
     MirrorStreams(ReplicaComponents replica, MirrorWindows windows) {
         this.context = replica.context();
@@ -74,7 +74,7 @@ final class MirrorStreams {
 
     /** Called when the commit point advances. It is sent with the next events, or by {@link #flushAll}. */
     void onCommitted(List<MirrorSession> sessions) {
-        sessionsAwaitingCommit = sessions;
+        awaitingCommit = sessions;
     }
 
     /** Sends the buffered events, if any. */
@@ -87,8 +87,8 @@ final class MirrorStreams {
     /** Sends the buffered events, and sends the commit point even if there are none. */
     void flushAll(LeaderCore core) {
         flush(core);
-        if (!sessionsAwaitingCommit.isEmpty()) {
-            send(sessionsAwaitingCommit, null, core);
+        if (!awaitingCommit.isEmpty()) {
+            send(awaitingCommit, null, core);
         }
     }
 
@@ -110,8 +110,8 @@ final class MirrorStreams {
                 links.send(session.node(), TrafficClass.LIVE, sharedBody, frame);
             }
         }
-        if (sessions.equals(sessionsAwaitingCommit)) {
-            sessionsAwaitingCommit = List.of();
+        if (sessions.equals(awaitingCommit)) {
+            awaitingCommit = List.of();
         }
         buffers.clear();
         eventCount = 0;

@@ -29,8 +29,8 @@ final class Mirroring implements ReplicaOutput {
     /** Whether everything received since the last ack was written to the journal. */
     private boolean isAllJournalled = true;
 
-    private int journalledEventCount;
-    private long ackedRecordCount;
+    private int journalledEvents;
+    private long ackedRecords;
     private long unackedBytes;
 
     /**
@@ -79,10 +79,10 @@ final class Mirroring implements ReplicaOutput {
     }
 
     private void onLeaderMessage(int node, ReplicaMessage.ToMirror message) {
-        journalledEventCount = 0;
+        journalledEvents = 0;
         core.onMessage(node, message);
         isAllJournalled &=
-                message instanceof ReplicaMessage.Events batch && batch.events().size() == journalledEventCount;
+                message instanceof ReplicaMessage.Events batch && batch.events().size() == journalledEvents;
     }
 
     /**
@@ -93,10 +93,10 @@ final class Mirroring implements ReplicaOutput {
         if (!isAllJournalled
                 || unackedBytes > MAX_UNACKED_BYTES
                 || !replica.disk().isFsyncImminent()
-                || replica.disk().durableRecordCount() != ackedRecordCount) {
+                || replica.disk().durableRecordCount() != ackedRecords) {
             isAllJournalled = true;
             unackedBytes = 0;
-            ackedRecordCount = replica.disk().durableRecordCount();
+            ackedRecords = replica.disk().durableRecordCount();
             core.flush();
         }
     }
@@ -117,7 +117,7 @@ final class Mirroring implements ReplicaOutput {
         replica.disk().append(record);
         if (record instanceof ReplicaRecord.Queued) {
             Message message = ReplicaRecordCodec.messageOf(record);
-            journalledEventCount++;
+            journalledEvents++;
             unackedBytes += message == null ? 0 : message.memoryBytes();
         } else if (record instanceof ReplicaRecord.CutBegun) {
             replica.context().recoveredCounts.onMergeComplete(replica.generation());
@@ -131,10 +131,10 @@ final class Mirroring implements ReplicaOutput {
 
     @Override
     public void send(int node, ReplicaMessage message) {
-        if (message instanceof ReplicaMessage.MergeResponse mergeResponse) {
+        if (message instanceof ReplicaMessage.MergeResponse response) {
             replica.context()
                     .recoveredCounts
-                    .onSentForMerge(replica.generation(), mergeResponse.copies().size());
+                    .onSentForMerge(replica.generation(), response.copies().size());
         }
         replica.links().send(node, message);
     }

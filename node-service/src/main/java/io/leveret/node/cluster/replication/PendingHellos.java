@@ -13,32 +13,30 @@ import org.jspecify.annotations.Nullable;
  * one per peer.
  */
 final class PendingHellos {
-    private final Map<Integer, ReplicaMessage.Hello> hellosByNode = new HashMap<>();
+    private final Map<Integer, ReplicaMessage.Hello> hellos = new HashMap<>();
 
     void put(int node, ReplicaMessage.Hello hello) {
-        hellosByNode.put(node, hello);
+        hellos.put(node, hello);
     }
 
     /** Discards a node's Hello when its link closes. */
     void remove(int node) {
-        hellosByNode.remove(node);
+        hellos.remove(node);
     }
 
     /** Delivers the Hellos that match the placement, and drops stale ones. {@code leader} is null on a mirror. */
     void deliverTo(@Nullable LeaderCore leader, ReplicaSet placement) {
-        Map.copyOf(hellosByNode).forEach((node, hello) -> {
+        Map.copyOf(hellos).forEach((node, hello) -> {
             if (hello.epoch() < placement.epoch()) {
-                hellosByNode.remove(node);
-            } else if (leader != null
-                    && hello.epoch() == placement.epoch()
-                    && matchesPlacement(node, hello, placement)) {
-                hellosByNode.remove(node);
+                hellos.remove(node);
+            } else if (leader != null && hello.epoch() == placement.epoch() && matches(node, hello, placement)) {
+                hellos.remove(node);
                 leader.onMessage(node, hello);
             }
         });
     }
 
-    private static boolean matchesPlacement(int node, ReplicaMessage.Hello hello, ReplicaSet placement) {
+    private static boolean matches(int node, ReplicaMessage.Hello hello, ReplicaSet placement) {
         ReplicaSet.Replica replica = placement.replica(node);
         return replica != null
                 && replica.boot() == hello.session().boot()

@@ -140,20 +140,20 @@ final class ProposalBatcher {
 
     /** Batches and retries the steps of one kind. */
     private final class Batch<S> {
-        private final Function<List<S>, ClusterCommand> commandFactory;
+        private final Function<List<S>, ClusterCommand> factory;
         private final ToLongFunction<S> incarnationOf;
-        private final BiPredicate<QueuePlacement, S> isStillNeeded;
+        private final BiPredicate<QueuePlacement, S> isNeeded;
         private final Set<S> pending = new LinkedHashSet<>();
         private final Set<S> inFlight = new LinkedHashSet<>();
         private boolean isScheduled;
 
         Batch(
-                Function<List<S>, ClusterCommand> commandFactory,
+                Function<List<S>, ClusterCommand> factory,
                 ToLongFunction<S> incarnationOf,
-                BiPredicate<QueuePlacement, S> isStillNeeded) {
-            this.commandFactory = commandFactory;
+                BiPredicate<QueuePlacement, S> isNeeded) {
+            this.factory = factory;
             this.incarnationOf = incarnationOf;
-            this.isStillNeeded = isStillNeeded;
+            this.isNeeded = isNeeded;
         }
 
         void add(S step) {
@@ -180,17 +180,17 @@ final class ProposalBatcher {
                 return;
             }
             inFlight.addAll(steps);
-            ClusterCommand proposal = commandFactory.apply(steps);
+            ClusterCommand proposal = factory.apply(steps);
             LOG.debug("proposing {}", proposal);
             store.propose(proposal)
                     .whenComplete((outcome, failure) ->
-                            executor.execute(() -> onProposalComplete(steps, proposal, outcome, failure)));
+                            executor.execute(() -> onComplete(steps, proposal, outcome, failure)));
             if (!pending.isEmpty()) {
                 schedule();
             }
         }
 
-        private void onProposalComplete(List<S> steps, ClusterCommand proposal, Outcome outcome, Throwable failure) {
+        private void onComplete(List<S> steps, ClusterCommand proposal, Outcome outcome, Throwable failure) {
             if (failure != null) {
                 LOG.debug("no response to {}: {}", proposal, Causes.describe(failure));
                 executor.schedule(() -> retry(steps), RETRY_DELAY_NANOS);
@@ -208,9 +208,9 @@ final class ProposalBatcher {
         private void retry(List<S> steps) {
             steps.forEach(inFlight::remove);
             ClusterImage image = store.cluster();
-            for (S each : steps) {
-                QueuePlacement placement = image.placement(incarnationOf.applyAsLong(each));
-                if (placement != null && isStillNeeded.test(placement, each) && pending.add(each)) {
+            for (S step : steps) {
+                QueuePlacement placement = image.placement(incarnationOf.applyAsLong(step));
+                if (placement != null && isNeeded.test(placement, step) && pending.add(step)) {
                     schedule();
                 }
             }

@@ -65,15 +65,12 @@ public final class QueueCopyDispatcher {
      * @return one response per request; the stage never fails
      */
     public CompletableFuture<List<QueueCopyResponse>> dispatch(
-            ClusterImage image,
-            VhostName vhost,
-            List<QueueCopyRequest.Addressed> copyRequests,
-            boolean includeMessages) {
-        QueueCopyResponse[] responses = new QueueCopyResponse[copyRequests.size()];
+            ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> requests, boolean includeMessages) {
+        QueueCopyResponse[] responses = new QueueCopyResponse[requests.size()];
         Map<NodeName, Map<Integer, EpochRequest>> requestsByNode = new HashMap<>();
         for (int index = 0; index < responses.length; index++) {
             QueuePlacement placement =
-                    image.placement(new QueueName(vhost, copyRequests.get(index).queue()));
+                    image.placement(new QueueName(vhost, requests.get(index).queue()));
             NodeName leader = placement == null ? null : placement.leader();
             if (placement == null || leader == null) {
                 responses[index] =
@@ -86,7 +83,7 @@ public final class QueueCopyDispatcher {
                                 new EpochRequest(
                                         placement.incarnation(),
                                         placement.epoch(),
-                                        copyRequests.get(index).request()));
+                                        requests.get(index).request()));
             }
         }
         List<CompletableFuture<?>> futures = new ArrayList<>();
@@ -95,8 +92,8 @@ public final class QueueCopyDispatcher {
             futures.add((node.equals(self)
                             ? dispatchLocally(batch, includeMessages)
                             : dispatchRemotely(node, batch, includeMessages))
-                    .thenAccept(nodeResponses -> {
-                        Iterator<QueueCopyResponse> iterator = nodeResponses.iterator();
+                    .thenAccept(results -> {
+                        Iterator<QueueCopyResponse> iterator = results.iterator();
                         nodeRequests.keySet().forEach(index -> responses[index] = iterator.next());
                     }));
         });
@@ -105,17 +102,17 @@ public final class QueueCopyDispatcher {
     }
 
     private CompletableFuture<List<QueueCopyResponse>> dispatchLocally(
-            List<EpochRequest> copyRequests, boolean includeMessages) {
+            List<EpochRequest> requests, boolean includeMessages) {
         AtomicLong budget = new AtomicLong(includeMessages ? MAX_BYTES_PER_NODE : 0);
-        List<CompletableFuture<QueueCopyResponse>> responses = copyRequests.stream()
+        List<CompletableFuture<QueueCopyResponse>> responses = requests.stream()
                 .map(request -> dispatchToLeader(request, budget))
                 .toList();
-        QueueCopyResponse timeoutResponse = new QueueCopyResponse.Refused(
+        QueueCopyResponse timedOut = new QueueCopyResponse.Refused(
                 Causes.timedOut("request to its leader on " + self, Duration.ofSeconds(TIMEOUT_SECONDS)));
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((ignored, timeout) -> responses.stream()
-                        .map(future -> future.getNow(timeoutResponse))
+                        .map(future -> future.getNow(timedOut))
                         .toList());
     }
 
@@ -128,10 +125,9 @@ public final class QueueCopyDispatcher {
         CompletableFuture<QueueCopyResponse> response = new CompletableFuture<>();
         replica.executor().execute(() -> {
             Leadership leadership = replica.leadership(epochRequest.epoch);
-            String failureReason = replica.unavailableReason();
+            String reason = replica.unavailableReason();
             if (leadership == null) {
-                response.complete(
-                        failureReason == null ? leaderChanging : new QueueCopyResponse.Refused(failureReason));
+                response.complete(reason == null ? leaderChanging : new QueueCopyResponse.Refused(reason));
             } else if (epochRequest.request instanceof QueueCopyRequest.Checksum checksum) {
                 leadership.computeChecksums(checksum.ids(), checksumExecutor, response::complete);
             } else {
@@ -142,10 +138,10 @@ public final class QueueCopyDispatcher {
     }
 
     private CompletableFuture<List<QueueCopyResponse>> dispatchRemotely(
-            NodeName node, List<EpochRequest> copyRequests, boolean includeMessages) {
+            NodeName node, List<EpochRequest> requests, boolean includeMessages) {
         RecordWriter out = new RecordWriter();
         out.putFlag(includeMessages);
-        out.putList(copyRequests, (writer, request) -> {
+        out.putList(requests, (writer, request) -> {
             writer.putVarint(request.incarnation);
             writer.putVarint(request.epoch);
             QueueCopyCodec.write(writer, request.request);
@@ -155,7 +151,7 @@ public final class QueueCopyDispatcher {
                 .thenApply(response -> response instanceof PeerResponse.Success success
                         ? reader(success.payload()).getList(QueueCopyCodec::readResponse)
                         : Collections.<QueueCopyResponse>nCopies(
-                                copyRequests.size(),
+                                requests.size(),
                                 new QueueCopyResponse.Refused("no response from its leader on " + node)))
                 .toCompletableFuture();
     }
@@ -163,9 +159,9 @@ public final class QueueCopyDispatcher {
     private CompletionStage<ByteBuffer> handleRequest(NodeName sender, ByteBuffer message) {
         RecordReader in = reader(message);
         boolean includeMessages = in.getFlag();
-        List<EpochRequest> copyRequests = in.getList(entryReader -> new EpochRequest(
-                entryReader.getVarint(), entryReader.getVarint(), QueueCopyCodec.readRequest(entryReader)));
-        return dispatchLocally(copyRequests, includeMessages).thenApply(responses -> {
+        List<EpochRequest> requests = in.getList(
+                entry -> new EpochRequest(entry.getVarint(), entry.getVarint(), QueueCopyCodec.readRequest(entry)));
+        return dispatchLocally(requests, includeMessages).thenApply(responses -> {
             RecordWriter out = new RecordWriter();
             out.putList(responses, QueueCopyCodec::write);
             return out.view();

@@ -59,7 +59,7 @@ final class QueueDeleter implements AutoDelete.Host {
 
     /** Proposes the expiry. If that fails, the queue returns to service and must expire again to be deleted. */
     private void proposeExpiry() {
-        context.proposalBatcher.expire(replica.incarnation(), epoch);
+        context.proposals.expire(replica.incarnation(), epoch);
         expiryTimer = replica.executor().schedule(() -> expiryTimer = null, PROPOSAL_TIMEOUT_NANOS);
     }
 
@@ -72,9 +72,9 @@ final class QueueDeleter implements AutoDelete.Host {
     public void queryUsage(LongConsumer callback) {
         context.usageSource()
                 .idleNanos(replica.incarnation())
-                .thenAccept(idleNanos -> replica.executor().execute(() -> {
+                .thenAccept(idle -> replica.executor().execute(() -> {
                     if (!isClosed) {
-                        callback.accept(idleNanos);
+                        callback.accept(idle);
                     }
                 }));
     }
@@ -85,7 +85,7 @@ final class QueueDeleter implements AutoDelete.Host {
             context.deletionLog.expect(replica.incarnation(), DeletionLog.Cause.CONSUMERS_LOST);
         }
         isDeleting = true;
-        context.proposalBatcher.delete(replica.incarnation(), epoch);
+        context.proposals.delete(replica.incarnation(), epoch);
     }
 
     void close() {

@@ -81,22 +81,21 @@ public record QueuePage(
 
     /** Builds the page, ending it before any message that the journal moved, so the next page retries it. */
     private static QueuePage of(List<LiveMessage> selected, List<MessageCopy> copies, LiveMessages live, Cursor start) {
-        Map<MessageId, Message> messagesById =
-                copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
+        Map<MessageId, Message> byId = copies.stream().collect(Collectors.toMap(MessageCopy::id, MessageCopy::message));
         List<SavedMessage> messages = new ArrayList<>();
         MessageId lastId = start.after;
-        for (LiveMessage each : selected) {
-            Message message = messagesById.get(each.id());
-            LiveMessage current = live.get(each.id());
+        for (LiveMessage entry : selected) {
+            Message message = byId.get(entry.id());
+            LiveMessage current = live.get(entry.id());
             if (message != null) {
-                messages.add(new SavedMessage(message, each.expiresAtMillis()));
-            } else if (current != null && current.position() != each.position()) {
+                messages.add(new SavedMessage(message, entry.expiresAtMillis()));
+            } else if (current != null && current.position() != entry.position()) {
                 break;
             } else if (current != null) {
                 throw new QueueUnavailableException(
-                        "message " + each.id() + " cannot be read from the disk of its leader");
+                        "message " + entry.id() + " cannot be read from the disk of its leader");
             }
-            lastId = each.id();
+            lastId = entry.id();
         }
         return new QueuePage(messages, new Cursor(start.incarnation, start.epoch, lastId, start.until));
     }

@@ -25,12 +25,12 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
         };
     }
 
-    /** @param dataNodeCount the number of data nodes, whether running or not */
+    /** @param dataNodes the number of data nodes, whether running or not */
     static QueuePolicy of(
-            QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int dataNodeCount) {
+            QueueDefinition definition, EffectivePolicy policy, ReplicationSettings settings, int dataNodes) {
         return new QueuePolicy(
                 QueueSettings.of(definition, policy.definition()),
-                leaderSettings(definition, policy.mirroring(), settings, dataNodeCount),
+                leaderSettings(definition, policy.mirroring(), settings, dataNodes),
                 isLazy(definition, policy),
                 QueueMode.SERVING);
     }
@@ -43,7 +43,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
             QueueDefinition definition,
             @Nullable MirroringPolicy mirroring,
             ReplicationSettings settings,
-            int dataNodeCount) {
+            int dataNodes) {
         LeaderSettings defaults = LeaderSettings.DEFAULT;
         if (mirroring == null) {
             return new LeaderSettings(
@@ -55,7 +55,7 @@ record QueuePolicy(QueueSettings queue, LeaderSettings replication, boolean isLa
                     settings.mirrorDeadlineNanos());
         }
         return new LeaderSettings(
-                mirroring.neededInSync(definition.type().replicatesByMajority(), dataNodeCount),
+                mirroring.neededInSync(definition.type().replicatesByMajority(), dataNodes),
                 definition.type().replicatesByMajority(),
                 mirroring.isSyncAutomatic(),
                 mirroring.syncBatchSize() > 0 ? mirroring.syncBatchSize() : defaults.syncBatchMessages(),

@@ -41,7 +41,7 @@ public final class QueueTail {
         return replica == null
                 ? CompletableFuture.failedFuture(notLeader())
                 : CompletableFuture.completedFuture(replica)
-                        .thenComposeAsync(localReplica -> readOnExecutor(localReplica, epoch), replica.executor());
+                        .thenComposeAsync(local -> readOnExecutor(local, epoch), replica.executor());
     }
 
     private static CompletionStage<List<Entry>> readOnExecutor(LocalReplica replica, long epoch) {
@@ -54,13 +54,12 @@ public final class QueueTail {
         leadership.recentMessages().watch().forEach(arrival -> newest.put(arrival.id(), arrival));
         List<LiveMessage> selected = new ArrayList<>();
         long remainingBytes = MAX_READ_BYTES;
-        for (LiveMessage message : live.newest(RecentMessages.MAX_MESSAGES)) {
-            boolean isNew =
-                    newest.putIfAbsent(message.id(), new Arrival(message.id(), message.bodyBytes(), null)) == null;
-            int diskBytes = message.message() == null ? message.bytes() : 0;
+        for (LiveMessage entry : live.newest(RecentMessages.MAX_MESSAGES)) {
+            boolean isNew = newest.putIfAbsent(entry.id(), new Arrival(entry.id(), entry.bodyBytes(), null)) == null;
+            int diskBytes = entry.message() == null ? entry.bytes() : 0;
             if (isNew && diskBytes <= remainingBytes) {
                 remainingBytes -= diskBytes;
-                selected.add(0, message);
+                selected.add(0, entry);
             }
         }
         CompletionStage<List<MessageCopy>> pendingRead = replica.components().readWithReservation(selected);

@@ -33,7 +33,7 @@ final class ReplicaBodyFetcher {
 
     ReplicaBodyFetcher(ReplicaRegistry replicas, PeerTransport transport, SerialExecutor executor) {
         this.replicas = replicas;
-        this.requests = PeerRequests.register(transport, PeerServiceId.DAMAGED_MESSAGES, executor, this::handleRequest);
+        this.requests = PeerRequests.register(transport, PeerServiceId.BODY_REPAIR, executor, this::handleRequest);
     }
 
     /**
@@ -65,8 +65,7 @@ final class ReplicaBodyFetcher {
                 .putLong(id.index())
                 .flip();
         requests.request(nodes.get(0), request, REQUEST_TIMEOUT_NANOS).thenAccept(response -> {
-            MessageCopy copy =
-                    response instanceof PeerResponse.Success success ? decodeResponse(success.payload()) : null;
+            MessageCopy copy = response instanceof PeerResponse.Success success ? decode(success.payload()) : null;
             if (copy != null && copy.id().equals(id)) {
                 callback.accept(new FetchResult(copy, true));
             } else {
@@ -76,7 +75,7 @@ final class ReplicaBodyFetcher {
         });
     }
 
-    private static @Nullable MessageCopy decodeResponse(ByteBuffer payload) {
+    private static @Nullable MessageCopy decode(ByteBuffer payload) {
         if (!payload.hasRemaining()) {
             return null;
         }

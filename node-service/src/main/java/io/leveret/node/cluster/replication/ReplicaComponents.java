@@ -50,17 +50,16 @@ record ReplicaComponents(
     /** Like {@link ReplicaDisk#readCopies}, but waits for {@link DeliveryMemory}, and holds it until the stage has completed. */
     CompletionStage<List<MessageCopy>> readWithReservation(List<LiveMessage> messages) {
         CompletableFuture<List<MessageCopy>> result = new CompletableFuture<>();
-        Runnable startRead = () -> disk.readCopies(
+        Runnable read = () -> disk.readCopies(
                 messages.stream()
                         .filter(message -> state.queue().live().contains(message.id()))
                         .toList(),
                 result::complete);
         long bytes = messages.stream().mapToLong(LiveMessage::bytes).sum();
-        DeliveryMemory.Reservation reservation =
-                context.deliveryMemory().reserve(bytes, () -> executor.execute(startRead));
+        DeliveryMemory.Reservation reservation = context.deliveryMemory().reserve(bytes, () -> executor.execute(read));
         result.thenRun(() -> executor.execute(reservation::release));
         if (!reservation.hadToWait()) {
-            startRead.run();
+            read.run();
         }
         return result;
     }

@@ -26,7 +26,7 @@ final class ReplicaContext {
     final Journal journal;
     final NodeClock clock;
     final MemoryBudget memoryBudget;
-    final ProposalBatcher proposalBatcher;
+    final ProposalBatcher proposals;
     final ReplicationSettings settings;
     final ReplicaBodyFetcher bodyFetcher;
     final RebuildRequests rebuildRequests;
@@ -64,7 +64,7 @@ final class ReplicaContext {
             PeerTransport transport,
             NodeClock clock,
             ReplicationSettings settings,
-            ProposalBatcher proposalBatcher,
+            ProposalBatcher proposals,
             ReplicaBodyFetcher bodyFetcher,
             RebuildRequests rebuildRequests) {
         this.store = store;
@@ -72,7 +72,7 @@ final class ReplicaContext {
         this.transport = transport;
         this.clock = clock;
         this.memoryBudget = new MemoryBudget(settings.maxBodyBytes());
-        this.proposalBatcher = proposalBatcher;
+        this.proposals = proposals;
         this.settings = settings;
         this.failureHistory = new FailureHistory(settings.failureBackoffNanos());
         this.bodyFetcher = bodyFetcher;

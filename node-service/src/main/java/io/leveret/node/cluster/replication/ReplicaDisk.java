@@ -58,7 +58,7 @@ final class ReplicaDisk implements BodyReader {
     /** The corrupt messages from the last read that found any. */
     private Set<Request> loggedCorruptReads = Set.of();
     /** Ring buffer with the positions of the records that are not on disk yet. */
-    private long[] pendingPositions = new long[INITIAL_CAPACITY];
+    private long[] pending = new long[INITIAL_CAPACITY];
 
     private long appendedCount;
     private long durableCount;
@@ -156,10 +156,10 @@ final class ReplicaDisk implements BodyReader {
             TailEvent.updateBackfilledPosition(
                     state.tail(), backfilled.copy().toEntry(false).withPosition(position));
         }
-        if (appendedCount - durableCount == pendingPositions.length) {
+        if (appendedCount - durableCount == pending.length) {
             grow();
         }
-        pendingPositions[(int) (appendedCount++ & (pendingPositions.length - 1))] = position;
+        pending[(int) (appendedCount++ & (pending.length - 1))] = position;
         if (isUrgent) {
             loop.scheduleCommit();
         } else {
@@ -190,18 +190,17 @@ final class ReplicaDisk implements BodyReader {
     }
 
     private void grow() {
-        long[] larger = new long[2 * pendingPositions.length];
+        long[] larger = new long[2 * pending.length];
         for (long i = durableCount; i < appendedCount; i++) {
-            larger[(int) (i & (larger.length - 1))] = pendingPositions[(int) (i & (pendingPositions.length - 1))];
+            larger[(int) (i & (larger.length - 1))] = pending[(int) (i & (pending.length - 1))];
         }
-        pendingPositions = larger;
+        pending = larger;
     }
 
     /** Called when everything below the position is on disk. Returns whether records are still pending. */
     boolean onDurable(long position) {
         long previousCount = durableCount;
-        while (durableCount < appendedCount
-                && pendingPositions[(int) (durableCount & (pendingPositions.length - 1))] < position) {
+        while (durableCount < appendedCount && pending[(int) (durableCount & (pending.length - 1))] < position) {
             durableCount++;
         }
         if (durableCount > previousCount) {
@@ -214,8 +213,7 @@ final class ReplicaDisk implements BodyReader {
     /** Returns whether records are waiting for an fsync, and the journal has little to write ahead of them. */
     boolean isFsyncImminent() {
         return isAwaitingFsync
-                && pendingPositions[(int) ((appendedCount - 1) & (pendingPositions.length - 1))]
-                                - journal.durablePosition()
+                && pending[(int) ((appendedCount - 1) & (pending.length - 1))] - journal.durablePosition()
                         < SMALL_BACKLOG_BYTES;
     }
 
@@ -251,14 +249,14 @@ final class ReplicaDisk implements BodyReader {
     // ---- reading back
 
     @Override
-    public void read(List<Request> requests, BodyCallback bodyCallback) {
-        long[] readPositions = new long[requests.size()];
-        for (int i = 0; i < readPositions.length; i++) {
-            readPositions[i] = requests.get(i).position();
+    public void read(List<Request> requests, BodyCallback callback) {
+        long[] positions = new long[requests.size()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = requests.get(i).position();
         }
-        @Nullable Message[] results = new Message[readPositions.length];
+        @Nullable Message[] results = new Message[positions.length];
         Map<Request, String> corruptReads = new LinkedHashMap<>();
-        journal.read(stream, readPositions, new ReadCallback() {
+        journal.read(stream, positions, new ReadCallback() {
             @Override
             public void onRecord(int index, int type, ByteBuffer payload) {
                 ReplicaRecord record = ReplicaRecordCodec.decode(payload);
@@ -278,7 +276,7 @@ final class ReplicaDisk implements BodyReader {
                 loop.executor().execute(() -> {
                     logCorruptReads(corruptReads);
                     corruptReads.keySet().forEach(onCorruptMessage);
-                    bodyCallback.onRead(Arrays.asList(results));
+                    callback.onRead(Arrays.asList(results));
                 });
             }
         });
@@ -333,22 +331,20 @@ final class ReplicaDisk implements BodyReader {
     // ---- reclaiming storage
 
     /** Handles a reclaim request. Fast even for a long queue, as the journal's thread does most of the work. */
-    void reclaim(ReclaimRequest reclaimRequest) {
+    void reclaim(ReclaimRequest request) {
         // Uncommitted events may be undone, so the messages that they removed must stay readable.
-        long[] removedPositions = state.tail().stream()
+        long[] removed = state.tail().stream()
                 .flatMap(event -> event.removed.stream())
                 .mapToLong(LiveMessage::position)
-                .filter(reclaimRequest::covers)
+                .filter(request::covers)
                 .toArray();
         ReplicaCheckpoint checkpoint = ReplicaCheckpoint.of(state);
-        reclaimRequest.respond(
+        request.respond(
                 () -> {
-                    long[] livePositions = checkpoint.positionsIn(reclaimRequest.from(), reclaimRequest.until());
-                    long[] retainedPositions =
-                            Arrays.copyOf(livePositions, livePositions.length + removedPositions.length);
-                    System.arraycopy(
-                            removedPositions, 0, retainedPositions, livePositions.length, removedPositions.length);
-                    return retainedPositions;
+                    long[] live = checkpoint.positionsIn(request.from(), request.until());
+                    long[] retained = Arrays.copyOf(live, live.length + removed.length);
+                    System.arraycopy(removed, 0, retained, live.length, removed.length);
+                    return retained;
                 },
                 sink -> {
                     // A non-durable queue needs no checkpoint: its stream has only paged messages, which recovery
@@ -361,19 +357,19 @@ final class ReplicaDisk implements BodyReader {
     }
 
     void onRecordsMoved(long[] oldPositions, long[] newPositions, Runnable onDone) {
-        Set<Long> unusedPositions = new HashSet<>();
-        state.queue().live().relocate(oldPositions, newPositions, unusedPositions::add);
+        Set<Long> unused = new HashSet<>();
+        state.queue().live().relocate(oldPositions, newPositions, unused::add);
         for (TailEvent event : state.tail()) {
             for (int i = 0; i < event.removed.size(); i++) {
                 int index =
                         Arrays.binarySearch(oldPositions, event.removed.get(i).position());
                 if (index >= 0) {
                     event.removed.set(i, event.removed.get(i).withPosition(newPositions[index]));
-                    unusedPositions.remove(newPositions[index]);
+                    unused.remove(newPositions[index]);
                 }
             }
         }
-        unusedPositions.forEach(position -> journal.discard(stream, position));
+        unused.forEach(position -> journal.discard(stream, position));
         // The journal completes pending reads of the old positions before it reuses them.
         onDone.run();
     }

@@ -75,12 +75,11 @@ final class ReplicaLinks {
 
     /** Sends a message to the replica on the given node, or drops it if there is no link. */
     void send(int node, ReplicaMessage message) {
-        TrafficClass trafficClass =
-                message instanceof ReplicaMessage.Backfill ? TrafficClass.BACKFILL : TrafficClass.LIVE;
+        TrafficClass traffic = message instanceof ReplicaMessage.Backfill ? TrafficClass.BACKFILL : TrafficClass.LIVE;
         if (isBound(node)) {
             send(
                     node,
-                    trafficClass,
+                    traffic,
                     null,
                     ReplicaMessageCodec.encodeToBuffers(message).toArray(ByteBuffer[]::new));
         }
@@ -91,16 +90,16 @@ final class ReplicaLinks {
      *
      * @param sharedBody the last part of the message if other queues send the same array, otherwise null
      */
-    void send(int node, TrafficClass trafficClass, byte @Nullable [] sharedBody, ByteBuffer... parts) {
+    void send(int node, TrafficClass traffic, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {
             ByteBuffer[] frame = new ByteBuffer[parts.length + 1];
             frame[0] = framePrefix;
             System.arraycopy(parts, 0, frame, 1, parts.length);
             if (sharedBody == null) {
-                link.outbox(executor).send(trafficClass, PeerServiceId.REPLICAS, frame);
+                link.outbox(executor).send(traffic, PeerServiceId.REPLICAS, frame);
             } else {
-                link.outbox(executor).sendShared(trafficClass, PeerServiceId.REPLICAS, sharedBody, frame);
+                link.outbox(executor).sendShared(traffic, PeerServiceId.REPLICAS, sharedBody, frame);
             }
         }
     }

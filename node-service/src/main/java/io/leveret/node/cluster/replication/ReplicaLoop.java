@@ -38,7 +38,7 @@ final class ReplicaLoop {
     private final Runnable notifyTask = this::notifyWaiters;
     private final Runnable commitTask = this::commit;
     private final Set<Listener> listeners = new LinkedHashSet<>();
-    private final Set<Listener> activeListeners = new LinkedHashSet<>();
+    private final Set<Listener> active = new LinkedHashSet<>();
     private List<Listener> waiters = new ArrayList<>();
     private List<Listener> spareWaiters = new ArrayList<>();
     private long tickCount;
@@ -138,27 +138,27 @@ final class ReplicaLoop {
 
     void add(Listener listener) {
         listeners.add(listener);
-        activeListeners.add(listener);
+        active.add(listener);
     }
 
     void wake(Listener listener) {
-        activeListeners.add(listener);
+        active.add(listener);
     }
 
     void remove(Listener listener) {
         listeners.remove(listener);
-        activeListeners.remove(listener);
+        active.remove(listener);
         waiters.remove(listener);
     }
 
     /** @param includeIdle whether to tick idle replicas too, because they must free memory */
     void tick(long nowNanos, boolean includeIdle) {
         for (Listener listener :
-                List.copyOf(++tickCount % TICKS_PER_IDLE_TICK == 0 || includeIdle ? listeners : activeListeners)) {
+                List.copyOf(++tickCount % TICKS_PER_IDLE_TICK == 0 || includeIdle ? listeners : active)) {
             if (!listener.tick(nowNanos)) {
-                activeListeners.remove(listener);
+                active.remove(listener);
             } else if (listeners.contains(listener)) {
-                activeListeners.add(listener);
+                active.add(listener);
             }
         }
     }

@@ -47,7 +47,7 @@ final class ReplicaRebuild {
     private final List<ReclaimRequest> deferredReclaims = new ArrayList<>();
 
     /** The last failure of this replica, or of the failed mirror that it replaces. Null while in service. */
-    private volatile FailureHistory.@Nullable ReplicaFailure currentFailure;
+    private volatile FailureHistory.@Nullable Failure currentFailure;
     /** Whether this replica itself has failed, rather than its predecessor. */
     private boolean hasFailed;
 
@@ -81,8 +81,8 @@ final class ReplicaRebuild {
         long now = context.clock.nanoTime();
         NodeName node = context.store.localNode();
         String reason = "queue " + name + " is out of service on node '" + node + "' after an internal error: " + cause;
-        FailureHistory.ReplicaFailure newFailure = context.failureHistory.recordFailure(incarnation, reason, now);
-        currentFailure = newFailure;
+        FailureHistory.Failure failure = context.failureHistory.recordFailure(incarnation, reason, now);
+        currentFailure = failure;
         hasFailed = true;
         isRecovering = true;
         failureEpoch = peers.epoch();
@@ -90,29 +90,29 @@ final class ReplicaRebuild {
                 "queue {} is out of service on this node after an internal error (failure"
                         + " {} within an hour). Other queues are not affected",
                 name,
-                newFailure.count(),
+                failure.count(),
                 cause);
         requestReplacement();
     }
 
     /** Requests that another replica take over this one's role. Repeated on metadata changes and on a timer. */
     void requestReplacement() {
-        FailureHistory.ReplicaFailure lastFailure = currentFailure;
+        FailureHistory.Failure failure = currentFailure;
         ReplicaSet placement = peers.placement();
-        if (!hasFailed || lastFailure == null || placement == null) {
+        if (!hasFailed || failure == null || placement == null) {
             return;
         }
         lastRequestNanos = context.clock.nanoTime();
-        unavailableReason = peers.isLocalLeader() && peers.inSyncNodes().isEmpty() ? describe(lastFailure) : null;
+        unavailableReason = peers.isLocalLeader() && peers.inSyncNodes().isEmpty() ? describe(failure) : null;
         if (peers.isLocalLeader()) {
             if (!reflectsFailure(placement)) {
-                context.proposalBatcher.rebuild(incarnation, context.store.localNode(), placement.epoch(), generation);
+                context.proposals.rebuild(incarnation, context.store.localNode(), placement.epoch(), generation);
             }
             return;
         }
         if (peers.isLocalReplicaInSync()) {
             // Confirms must not wait for this replica, even if its leader does not respond.
-            context.proposalBatcher.shrink(incarnation, context.store.localNode(), placement.epoch());
+            context.proposals.shrink(incarnation, context.store.localNode(), placement.epoch());
         }
         NodeName leader = context.nodeNumbers().name(placement.leader());
         if (placement.epoch() == failureEpoch && leader != null) {
@@ -136,17 +136,17 @@ final class ReplicaRebuild {
 
     /** Returns whether the replica may return to service now. */
     boolean canReturnToService(long nowNanos) {
-        FailureHistory.ReplicaFailure lastFailure = currentFailure;
+        FailureHistory.Failure failure = currentFailure;
         ReplicaSet placement = peers.placement();
-        if (lastFailure == null || placement == null || !lastFailure.isBackoffElapsed(nowNanos)) {
+        if (failure == null || placement == null || !failure.isBackoffElapsed(nowNanos)) {
             return false;
         }
         return !hasFailed
-                || (!isRecovering && reflectsFailure(placement) && !(peers.isLocalLeader() && hasGivenUp(lastFailure)));
+                || (!isRecovering && reflectsFailure(placement) && !(peers.isLocalLeader() && hasGivenUp(failure)));
     }
 
-    private static boolean hasGivenUp(FailureHistory.ReplicaFailure lastFailure) {
-        return lastFailure.count() > MAX_RECOVERIES;
+    private static boolean hasGivenUp(FailureHistory.Failure failure) {
+        return failure.count() > MAX_RECOVERIES;
     }
 
     void finish() {
@@ -164,8 +164,8 @@ final class ReplicaRebuild {
     }
 
     /** Defers a reclaim request, because the failed state cannot be trusted to report the live records. */
-    void deferReclaim(ReclaimRequest reclaimRequest) {
-        deferredReclaims.add(reclaimRequest);
+    void deferReclaim(ReclaimRequest request) {
+        deferredReclaims.add(request);
     }
 
     /** Removes and returns the deferred reclaim requests. */
@@ -229,15 +229,14 @@ final class ReplicaRebuild {
     /** Returns the reason why the replica is out of service, or null. May be called from any thread. */
     @Nullable
     String failureReason() {
-        FailureHistory.ReplicaFailure lastFailure = currentFailure;
-        String detailedReason = unavailableReason;
-        return detailedReason != null || lastFailure == null ? detailedReason : lastFailure.reason();
+        FailureHistory.Failure failure = currentFailure;
+        String reason = unavailableReason;
+        return reason != null || failure == null ? reason : failure.reason();
     }
 
-    private static String describe(FailureHistory.ReplicaFailure lastFailure) {
-        return hasGivenUp(lastFailure)
-                ? lastFailure.reason() + ". It has failed " + lastFailure.count()
-                        + " times. Restart the node to recover it"
-                : lastFailure.reason();
+    private static String describe(FailureHistory.Failure failure) {
+        return hasGivenUp(failure)
+                ? failure.reason() + ". It has failed " + failure.count() + " times. Restart the node to recover it"
+                : failure.reason();
     }
 }

@@ -12,13 +12,13 @@ import io.leveret.node.runtime.SerialExecutor;
  */
 record ReplicaReclaimHandler(ReplicaRegistry replicas, SerialExecutor executor) implements ReclaimHandler {
     @Override
-    public void onReclaimRequest(ReclaimRequest reclaimRequest) {
+    public void onReclaimRequest(ReclaimRequest request) {
         executor.execute(() -> {
-            LocalReplica replica = replicas.findByStream(reclaimRequest.stream());
+            LocalReplica replica = replicas.findByStream(request.stream());
             if (replica == null) {
-                reclaimRequest.dropStream();
+                request.dropStream();
             } else {
-                replica.executor().execute(() -> replica.reclaim(reclaimRequest));
+                replica.executor().execute(() -> replica.reclaim(request));
             }
         });
     }

@@ -39,42 +39,40 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     @Override
-    public void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer in) {
-        dispatch(link, trafficClass, in, null, in.remaining());
+    public void onFrame(PeerLink link, TrafficClass traffic, ByteBuffer in) {
+        dispatch(link, traffic, in, null, in.remaining());
     }
 
     @Override
-    public void onSharedFrame(
-            PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte[] sharedBody, int creditBytes) {
-        dispatch(link, trafficClass, in, sharedBody, creditBytes);
+    public void onSharedFrame(PeerLink link, TrafficClass traffic, ByteBuffer in, byte[] sharedBody, int creditBytes) {
+        dispatch(link, traffic, in, sharedBody, creditBytes);
     }
 
-    private void dispatch(
-            PeerLink link, TrafficClass trafficClass, ByteBuffer in, byte @Nullable [] sharedBody, int bytes) {
+    private void dispatch(PeerLink link, TrafficClass traffic, ByteBuffer in, byte @Nullable [] sharedBody, int bytes) {
         long incarnation = in.getLong();
         int node = context.nodeNumbers().number(link.peer());
         LocalReplica replica =
-                node == NodeNumbers.UNKNOWN ? null : findReceiver(incarnation, link, node, in, sharedBody);
+                node == NodeNumbers.UNKNOWN ? null : findReplica(incarnation, link, node, in, sharedBody);
         if (replica == null) {
             // The metadata change that opens the replica has not been applied yet. The sender will retry.
-            link.release(trafficClass, bytes);
+            link.release(traffic, bytes);
             return;
         }
         ReplicaMessage message = decode(in, sharedBody);
         SerialExecutor linkExecutor = link.executor();
         if (linkExecutor == replica.executor().loop()) {
             replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
-            returnCredit(link, trafficClass, bytes);
+            returnCredit(link, traffic, bytes);
         } else {
             linkExecutor.handOver(replica.executor(), () -> {
                 // The credit is returned even if handling the message fails.
                 replica.executor().run(() -> replica.onReplicaMessage(link, node, message));
-                returnCredit(link, trafficClass, bytes);
+                returnCredit(link, traffic, bytes);
             });
         }
     }
 
-    private @Nullable LocalReplica findReceiver(
+    private @Nullable LocalReplica findReplica(
             long incarnation, PeerLink link, int node, ByteBuffer in, byte @Nullable [] sharedBody) {
         LocalReplica replica = replicas.find(incarnation);
         if ((replica == null || !replica.hasPlacement())
@@ -91,15 +89,15 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     /** Returns a frame's credit. It is withheld while the journal is congested, which throttles the leaders. */
-    private void returnCredit(PeerLink link, TrafficClass trafficClass, int bytes) {
+    private void returnCredit(PeerLink link, TrafficClass traffic, int bytes) {
         if (context.journal.isCongested()) {
-            withheldCredits.add(new WithheldCredit(link, trafficClass, bytes));
+            withheldCredits.add(new WithheldCredit(link, traffic, bytes));
             // The congestion may have cleared before the credit was queued.
             if (!context.journal.isCongested()) {
                 returnWithheldCredits();
             }
         } else {
-            link.release(trafficClass, bytes);
+            link.release(traffic, bytes);
         }
     }
 
@@ -131,8 +129,8 @@ final class ReplicationService implements PeerService, PeerListener {
     }
 
     @Override
-    public void onWritable(PeerLink link, TrafficClass trafficClass) {
-        if (trafficClass == TrafficClass.BACKFILL) {
+    public void onWritable(PeerLink link, TrafficClass traffic) {
+        if (traffic == TrafficClass.BACKFILL) {
             context.syncScheduler.dispatch();
         }
     }

@@ -23,7 +23,7 @@ final class RestoreHandler {
 
     private final LeaderCore core;
     private final QueueLeader queue;
-    private final ArrayDeque<PendingPage> pendingPages = new ArrayDeque<>(0);
+    private final ArrayDeque<PendingPage> pending = new ArrayDeque<>(0);
     private QueueSettings settings;
     private boolean limitsSuspended;
 
@@ -39,11 +39,11 @@ final class RestoreHandler {
     }
 
     /** Applies new settings to the queue. */
-    void configure(QueueSettings newSettings) {
-        limitsSuspended &= newSettings.maxLength() == settings.maxLength()
-                && newSettings.maxLengthBytes() == settings.maxLengthBytes();
-        settings = newSettings;
-        queue.configure(limitsSuspended ? newSettings.withoutLengthLimits() : newSettings);
+    void configure(QueueSettings updated) {
+        limitsSuspended &=
+                updated.maxLength() == settings.maxLength() && updated.maxLengthBytes() == settings.maxLengthBytes();
+        settings = updated;
+        queue.configure(limitsSuspended ? updated.withoutLengthLimits() : updated);
     }
 
     /** Reinstates the length limits. */
@@ -72,21 +72,21 @@ final class RestoreHandler {
         }
         QueueCounts counts = queue.counts(); // this also keeps x-expires from deleting the queue
         Progress progress = new Progress(restoredCount, counts.ready() + counts.unacked());
-        pendingPages.add(new PendingPage(core.state().end(), progress, future));
+        pending.add(new PendingPage(core.state().end(), progress, future));
     }
 
     /** Completes the pages that are on disk on all needed replicas. */
     void endOfBatch() {
-        while (!pendingPages.isEmpty() && pendingPages.element().lastEvent.compareTo(core.durable()) <= 0) {
-            PendingPage page = pendingPages.remove();
+        while (!pending.isEmpty() && pending.element().lastEvent.compareTo(core.durable()) <= 0) {
+            PendingPage page = pending.remove();
             page.future.complete(page.progress);
         }
     }
 
     /** Fails the pending pages when the leadership ends. */
     void close() {
-        pendingPages.forEach(page -> page.future.completeExceptionally(leaderChanged()));
-        pendingPages.clear();
+        pending.forEach(page -> page.future.completeExceptionally(leaderChanged()));
+        pending.clear();
     }
 
     static QueueUnavailableException leaderChanged() {

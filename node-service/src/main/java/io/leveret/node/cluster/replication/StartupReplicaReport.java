@@ -31,17 +31,17 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
     /**
      * Deletes the replicas that the cluster has removed, and sets aside those that are unknown to it. Blocks.
      *
-     * @param storedMetadata the metadata that was in the data directory before this startup
+     * @param metadata the metadata that was in the data directory before this startup
      * @param isReturning see {@link ReplicaRetentionPolicy#verdictsAtStartup}
      */
     static StartupReplicaReport applyRetention(
             StoredReplicas stored,
             ReplicaRetentionPolicy retention,
-            StoredMetadata storedMetadata,
+            StoredMetadata metadata,
             boolean isReturning,
             SetAsideStore setAside)
             throws IOException {
-        List<ReplicaRetentionPolicy.StoredReplica> candidates = stored.list(storedMetadata);
+        List<ReplicaRetentionPolicy.StoredReplica> candidates = stored.list(metadata);
         Map<Long, ReplicaRetentionPolicy.Verdict> verdicts = retention.verdictsAtStartup(candidates, isReturning);
         Map<Long, Long> replicasToMerge = new HashMap<>();
         for (ReplicaRetentionPolicy.StoredReplica replica : candidates) {
@@ -57,7 +57,7 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
                         setAside,
                         replica,
                         retention.storeId(),
-                        storedMetadata,
+                        metadata,
                         isReturning
                                 ? "the cluster went on without this data directory, and cannot merge its copy of the queue"
                                 : "the metadata of the cluster does not know this data directory's copy of the queue");
@@ -66,16 +66,16 @@ record StartupReplicaReport(Set<Long> incompleteQueues, Map<Long, Long> replicas
                 stored.drop(replica.generation());
             }
         }
-        Set<Long> incompleteQueues =
+        Set<Long> incomplete =
                 new HashSet<>(stored.corruptReplicas().incarnations(retention.image(), retention.self()));
         retention.assignedQueues().forEach((generation, queue) -> {
             QueueDefinition definition = retention.image().definitions().queue(queue.queue());
             boolean isMissing = !stored.states().containsKey(generation);
             if (definition != null && definition.isDurable() && (isReturning || isMissing)) {
-                incompleteQueues.add(queue.incarnation());
+                incomplete.add(queue.incarnation());
             }
         });
-        return new StartupReplicaReport(Set.copyOf(incompleteQueues), Map.copyOf(replicasToMerge));
+        return new StartupReplicaReport(Set.copyOf(incomplete), Map.copyOf(replicasToMerge));
     }
 
     private static Object nameOf(ReplicaRetentionPolicy.StoredReplica replica) {

@@ -37,11 +37,11 @@ public final class StoredReplicas {
 
     private static final int MAX_PAGE_MESSAGES = 1_000;
     private static final int MAX_PAGE_BYTES = 8 << 20;
-    private static final int PROGRESS_LOG_INTERVAL_BYTES = 1 << 30;
+    private static final int LOG_INTERVAL_BYTES = 1 << 30;
     private static final int ID_LENGTH = 8;
 
     private final Journal journal;
-    private final CorruptReplicas corruptReplicas;
+    private final CorruptReplicas corrupt;
     /** Replica states by generation. */
     private final Map<Long, ReplicaState> states;
 
@@ -53,13 +53,12 @@ public final class StoredReplicas {
         this.journal = journal;
         RecoveryReport report = journal.recover(recovery);
         this.states = recovery.finish();
-        this.corruptReplicas =
-                new CorruptReplicas(Map.copyOf(recovery.corruptStreams()), report.hasUnattributedCorruption());
-        states.keySet().forEach(each -> incarnations.put(each, recovery.incarnation(each)));
+        this.corrupt = new CorruptReplicas(Map.copyOf(recovery.corruptStreams()), report.hasUnattributedCorruption());
+        states.keySet().forEach(generation -> incarnations.put(generation, recovery.incarnation(generation)));
     }
 
     CorruptReplicas corruptReplicas() {
-        return corruptReplicas;
+        return corrupt;
     }
 
     Map<Long, ReplicaState> states() {
@@ -95,8 +94,8 @@ public final class StoredReplicas {
             String reason)
             throws IOException {
         ReplicaState state = Objects.requireNonNull(states.get(replica.generation()));
-        String fingerprint = storeId + " " + replica.generation() + " " + state.end() + " " + replica.messages();
-        String id = UUID.nameUUIDFromBytes(fingerprint.getBytes(StandardCharsets.UTF_8))
+        String key = storeId + " " + replica.generation() + " " + state.end() + " " + replica.messages();
+        String id = UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
                 .toString()
                 .substring(0, ID_LENGTH);
         SetAsideQueue copied = setAside.add(
@@ -133,7 +132,7 @@ public final class StoredReplicas {
             while (messages.isEmpty() && nextMessage != null) {
                 read(nextPage(), messages);
             }
-            if (bytesSinceLastLog > PROGRESS_LOG_INTERVAL_BYTES) {
+            if (bytesSinceLastLog > LOG_INTERVAL_BYTES) {
                 LOG.info("setting messages aside: {} of {}", count, replica.messages());
                 bytesSinceLastLog = 0;
             }
@@ -153,7 +152,7 @@ public final class StoredReplicas {
             return page;
         }
 
-        private void read(List<LiveMessage> page, List<SetAsideStore.StoredMessage> messages) {
+        private void read(List<LiveMessage> page, List<SetAsideStore.StoredMessage> out) {
             CompletableFuture<Boolean> finished = new CompletableFuture<>();
             journal.read(
                     replica.generation(),
@@ -163,7 +162,7 @@ public final class StoredReplicas {
                         public void onRecord(int index, int type, ByteBuffer payload) {
                             Message message = ReplicaRecordCodec.messageOf(ReplicaRecordCodec.decode(payload));
                             if (message != null) {
-                                messages.add(new SetAsideStore.StoredMessage(
+                                out.add(new SetAsideStore.StoredMessage(
                                         message, page.get(index).expiresAtMillis()));
                             }
                         }

@@ -8,22 +8,21 @@ final class SyncRateMeter {
 
     private boolean hasSample;
     private long lastSampleNanos;
-    private long lastMissingCount;
+    private long lastMissing;
     private long messagesPerSecond;
 
     /** Takes a sample, and returns the rate in messages per second. */
-    long sample(long now, long missingCount) {
+    long sample(long now, long missing) {
         long elapsedNanos = now - lastSampleNanos;
         if (hasSample && elapsedNanos < MIN_INTERVAL_NANOS) {
             return messagesPerSecond;
         }
         if (hasSample) {
-            messagesPerSecond =
-                    Math.max(0, lastMissingCount - missingCount) * TimeUnit.SECONDS.toNanos(1) / elapsedNanos;
+            messagesPerSecond = Math.max(0, lastMissing - missing) * TimeUnit.SECONDS.toNanos(1) / elapsedNanos;
         }
         hasSample = true;
         lastSampleNanos = now;
-        lastMissingCount = missingCount;
+        lastMissing = missing;
         return messagesPerSecond;
     }
 }

@@ -25,16 +25,15 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
     public static final Connectivity FULLY_CONNECTED = new Connectivity(List.of(), List.of());
 
     /** @param reportedLinks the broken links reported by either end; the first report of a link provides its cause */
-    public static Connectivity of(Collection<BrokenLink> reportedLinks, Collection<NodeName> unresponsiveNodes) {
-        Set<BrokenLink> distinct =
+    public static Connectivity of(Collection<BrokenLink> reportedLinks, Collection<NodeName> unresponsive) {
+        Set<BrokenLink> links =
                 new TreeSet<>(Comparator.comparing(BrokenLink::node).thenComparing(BrokenLink::peer));
-        distinct.addAll(reportedLinks);
+        links.addAll(reportedLinks);
         return new Connectivity(
-                linksNotInvolving(distinct, unresponsiveNodes),
-                unresponsiveNodes.stream().sorted().toList());
+                excluding(links, unresponsive), unresponsive.stream().sorted().toList());
     }
 
-    private static List<BrokenLink> linksNotInvolving(Collection<BrokenLink> links, Collection<NodeName> nodes) {
+    private static List<BrokenLink> excluding(Collection<BrokenLink> links, Collection<NodeName> nodes) {
         return links.stream()
                 .filter(link -> nodes.stream().map(NodeName::value).noneMatch(link::involves))
                 .toList();
@@ -43,7 +42,7 @@ public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unrespon
     /** Returns the connectivity that remains once the given nodes have left. */
     Connectivity without(Collection<NodeName> nodes) {
         return new Connectivity(
-                linksNotInvolving(brokenLinks, nodes),
+                excluding(brokenLinks, nodes),
                 unresponsiveNodes.stream().filter(node -> !nodes.contains(node)).toList());
     }
 

@@ -33,7 +33,7 @@ public final class DepartureForecast {
     private final SafetyAnalysis safetyBefore;
     private final SafetyAnalysis safetyAfter;
     private final Connectivity connectivity;
-    private final Connectivity remainingConnectivity;
+    private final Connectivity remaining;
 
     /** Assumes that all live nodes can reach each other. */
     public DepartureForecast(ClusterImage image, Departure departure, List<NodeName> nodes) {
@@ -42,7 +42,7 @@ public final class DepartureForecast {
 
     public DepartureForecast(ClusterImage image, Connectivity connectivity, Departure departure, List<NodeName> nodes) {
         this.connectivity = connectivity;
-        this.remainingConnectivity = connectivity.without(nodes);
+        this.remaining = connectivity.without(nodes);
         this.nodes = nodes;
         this.simulator = new NodeLossSimulator(image, nodes, departure == Departure.STOP);
         this.safetyBefore = new SafetyAnalysis(image);
@@ -50,12 +50,12 @@ public final class DepartureForecast {
     }
 
     boolean keepsMajority(Collection<NodeName> voters) {
-        return remainingConnectivity.hasMajority(safetyAfter.image(), voters);
+        return remaining.hasMajority(safetyAfter.image(), voters);
     }
 
     /** Describes the broken links and unresponsive nodes that would remain, any of which makes the departure unsafe. */
     public List<String> remainingProblems() {
-        return remainingConnectivity.problems();
+        return remaining.problems();
     }
 
     /** Returns the effect on a queue of the current image, assuming that a majority remains. */
@@ -77,7 +77,7 @@ public final class DepartureForecast {
     /** Returns the mirrored queues that work now, but would stop or lack messages without these nodes. */
     public List<QueueCondition> mirrorCriticalQueues() {
         return placements()
-                .filter(queue -> queue.leader() != null && dependsOnDepartingNodes(queue))
+                .filter(queue -> queue.leader() != null && dependsOnNodes(queue))
                 .map(safetyBefore::conditionOf)
                 .filter(QueueCondition::isMirrored)
                 .toList();
@@ -92,7 +92,7 @@ public final class DepartureForecast {
                 .toList();
     }
 
-    private boolean dependsOnDepartingNodes(QueuePlacement queue) {
+    private boolean dependsOnNodes(QueuePlacement queue) {
         QueuePlacement after = placementAfter(queue);
         return after == null || after.leader() == null || nodes.stream().anyMatch(after::isAbandoned);
     }
@@ -124,7 +124,7 @@ public final class DepartureForecast {
                         .map(queue -> toAffectedQueue(queue, hasMajority))
                         .toList())));
         boolean isSafe = hasMajority
-                && remainingConnectivity.isFullyConnected()
+                && remaining.isFullyConnected()
                 && byEffect.keySet().stream().noneMatch(Effect::isHarmful);
         // Include links of the departing nodes, because they explain why an unreachable mirror does not count.
         return new WhatIf(names(nodes), hasMajority, isSafe, effects, isSafe ? List.of() : connectivity.problems());
@@ -152,7 +152,7 @@ public final class DepartureForecast {
     /** A mirror that cannot reach its leader may leave the in-sync set either before or after the departure. */
     private @Nullable QueuePlacement placementAfter(QueuePlacement queue) {
         QueuePlacement after = simulator.placementAfter(connectivity.withoutUnreachableMirrors(queue));
-        return after == null ? null : remainingConnectivity.withoutUnreachableMirrors(after);
+        return after == null ? null : remaining.withoutUnreachableMirrors(after);
     }
 
     private @Nullable QueueCondition conditionAfter(QueueCondition queue) {

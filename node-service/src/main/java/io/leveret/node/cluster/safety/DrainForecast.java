@@ -20,27 +20,24 @@ public record DrainForecast(int movableCount, List<QueueName> unmovableQueues) {
 
     /** @param isSynchronising whether all mirrors will be synchronised first */
     public static DrainForecast of(ClusterImage image, NodeName node, boolean isSynchronising) {
-        SafetyAnalysis afterDrain =
+        SafetyAnalysis drained =
                 new SafetyAnalysis(image.apply(image.index() + 1, new ClusterCommand.SetDraining(node, true))
                         .image());
         int movableCount = 0;
-        List<QueueName> unmovableQueues = new ArrayList<>();
+        List<QueueName> unmovable = new ArrayList<>();
         for (QueuePlacement queue : image.placements().values()) {
             if (!queue.isLedBy(node)) {
                 continue;
             }
             List<NodeName> candidates = isSynchronising ? queue.nodes() : queue.inSync();
             if (PlacementPlanner.successor(
-                            afterDrain.loads(),
-                            queue,
-                            afterDrain.conditionOf(queue).mirroring(),
-                            candidates)
+                            drained.loads(), queue, drained.conditionOf(queue).mirroring(), candidates)
                     == null) {
-                unmovableQueues.add(queue.queue());
+                unmovable.add(queue.queue());
             } else {
                 movableCount++;
             }
         }
-        return new DrainForecast(movableCount, unmovableQueues);
+        return new DrainForecast(movableCount, unmovable);
     }
 }

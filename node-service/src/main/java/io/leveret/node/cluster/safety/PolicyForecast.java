@@ -30,14 +30,14 @@ public record PolicyForecast(
     public static PolicyForecast of(QueueCondition current, QueueCondition proposed, boolean isEmpty) {
         List<NodeName> target = proposed.targetNodes();
         proposed.loads().recordTarget(proposed.placement(), target);
-        long unsynchronisedCount = isEmpty ? 0 : proposed.countUnsynchronised(target);
-        long liveNodeCount = target.stream().filter(proposed.image()::isLive).count();
+        long unsynchronised = isEmpty ? 0 : proposed.countUnsynchronised(target);
+        long liveNodes = target.stream().filter(proposed.image()::isLive).count();
         // A surplus in-sync replica is kept until another one has replaced it.
-        long fewestInSync = isEmpty ? liveNodeCount : Math.min(liveNodeCount, current.liveInSyncCount());
+        long fewestInSync = isEmpty ? liveNodes : Math.min(liveNodes, current.liveInSyncCount());
         return new PolicyForecast(
                 target,
-                proposed.isSyncAutomatic() ? unsynchronisedCount : 0,
-                unsynchronisedCount > 0 && !proposed.isSyncAutomatic(),
+                proposed.isSyncAutomatic() ? unsynchronised : 0,
+                unsynchronised > 0 && !proposed.isSyncAutomatic(),
                 !current.lacksQuorum() && proposed.isBelowQuorum(fewestInSync),
                 target.size() < 2 && proposed.requiresMirrors());
     }

@@ -53,12 +53,11 @@ public final class QueueSafetyClassifier {
         if (!hasMajority) {
             return SafetyView.of(SafetyReason.NO_MAJORITY, Map.of(), false);
         }
-        Map<String, Effect> effectByLostNode = new HashMap<>();
-        nodeLosses.forEach((node, loss) -> effectByLostNode.put(node.value(), loss.effectOn(queue)));
-        effectByLostNode.values().removeIf(Effect.NONE::equals);
-        Effect worstEffect =
-                effectByLostNode.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
-        return SafetyView.of(reason(queue, leader, worstEffect), effectByLostNode, needsSync(queue, leader));
+        Map<String, Effect> effects = new HashMap<>();
+        nodeLosses.forEach((node, loss) -> effects.put(node.value(), loss.effectOn(queue)));
+        effects.values().removeIf(Effect.NONE::equals);
+        Effect worst = effects.values().stream().min(Effect::compareTo).orElse(Effect.NONE);
+        return SafetyView.of(reason(queue, leader, worst), effects, needsSync(queue, leader));
     }
 
     private static boolean needsSync(QueueCondition queue, LeaderState leader) {
@@ -67,7 +66,7 @@ public final class QueueSafetyClassifier {
                         || (leader == LeaderState.SERVING && !queue.isSyncAutomatic()));
     }
 
-    private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worstEffect) {
+    private SafetyReason reason(QueueCondition queue, LeaderState leader, Effect worst) {
         if (queue.placement().leader() == null) {
             return SafetyReason.NO_LEADER;
         } else if (leader == LeaderState.BROKEN) {
@@ -84,12 +83,12 @@ public final class QueueSafetyClassifier {
                     : singleReplicaReason(queue);
         } else if (!connectivity.isFullyConnected() && !queue.isUnprotected()) {
             return networkReason(queue);
-        } else if (worstEffect.isHarmful() && worstEffect != Effect.NACKS) {
+        } else if (worst.isHarmful() && worst != Effect.NACKS) {
             return unprotectedReason(queue, leader);
         } else if (!survivesNodeLoss) {
             return SafetyReason.NO_SPARE_NODE;
         }
-        return worstEffect == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : zoneReason(queue);
+        return worst == Effect.NACKS ? SafetyReason.NO_SPARE_COPY : zoneReason(queue);
     }
 
     /** Ignores broken links to witnesses, which have no clients that could be blocked. */
@@ -116,16 +115,16 @@ public final class QueueSafetyClassifier {
 
     /** Classifies a queue that survives the loss of any one node by the effect of losing a zone. */
     private SafetyReason zoneReason(QueueCondition queue) {
-        Effect worstEffect = zoneLosses.stream()
+        Effect worst = zoneLosses.stream()
                 .map(loss -> loss.effectOn(queue))
                 .min(Effect::compareTo)
                 .orElse(Effect.NONE);
-        if (worstEffect.isHarmful() && worstEffect != Effect.NACKS) {
+        if (worst.isHarmful() && worst != Effect.NACKS) {
             return SafetyReason.ONE_ZONE;
         } else if (!survivesZoneLoss) {
             return SafetyReason.MAJORITY_IN_ZONE;
         }
-        return worstEffect == Effect.NACKS ? SafetyReason.QUORUM_IN_ZONE : SafetyReason.MIRRORED;
+        return worst == Effect.NACKS ? SafetyReason.QUORUM_IN_ZONE : SafetyReason.MIRRORED;
     }
 
     private static SafetyReason singleReplicaReason(QueueCondition queue) {

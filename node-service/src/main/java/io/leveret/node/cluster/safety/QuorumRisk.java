@@ -26,26 +26,25 @@ public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isP
      */
     public static @Nullable QuorumRisk ofStop(
             NodeName node, Collection<NodeName> voters, ClusterImage image, Connectivity connectivity) {
-        List<NodeName> otherVoters =
-                voters.stream().filter(each -> !each.equals(node)).sorted().toList();
-        if (otherVoters.isEmpty()) {
+        List<NodeName> others =
+                voters.stream().filter(voter -> !voter.equals(node)).sorted().toList();
+        if (others.isEmpty()) {
             return null;
         }
-        List<NodeName> downVoters =
-                otherVoters.stream().filter(each -> !image.isLive(each)).toList();
+        List<NodeName> down =
+                others.stream().filter(voter -> !image.isLive(voter)).toList();
         DepartureForecast forecast =
                 new DepartureForecast(image, connectivity, DepartureForecast.Departure.STOP, List.of(node));
         List<QueueCondition> queues = forecast.quorumCriticalQueues();
         if (!forecast.remainingProblems().isEmpty()) {
             return new QuorumRisk(NETWORK_PROBLEMS, queues, false);
         }
-        boolean isPermanent = downVoters.isEmpty()
+        boolean isPermanent = down.isEmpty()
                 && connectivity.isFullyConnected()
                 && queues.stream()
                         .allMatch(condition -> condition.placement().inSync().containsAll(condition.targetNodes()));
         if (!forecast.keepsMajority(voters)) {
-            String cause =
-                    downVoters.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + downVoters;
+            String cause = down.isEmpty() ? "it has two nodes and no witness" : "these nodes are down: " + down;
             return new QuorumRisk("The cluster would pause without this node, because " + cause, queues, isPermanent);
         }
         return queues.isEmpty()

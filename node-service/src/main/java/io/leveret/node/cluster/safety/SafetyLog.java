@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);
-    private static final long REMINDER_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** Delay of the first reminder after a failover, so that new leaders are able to count missing messages. */
-    private static final long FIRST_REMINDER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FIRST_REMINDER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final int MAX_LISTED_QUEUES = 5;
+    private static final int MAX_LISTED = 5;
 
     private final MetadataStore store;
-    private final MissingMessageCounter missingMessages;
+    private final MissingMessageCounter counter;
     private final SerialExecutor executor;
     private @Nullable Cancellable reminder;
 
@@ -48,17 +48,17 @@ public final class SafetyLog implements MetadataListener {
 
     private record Failover(Promotion.Kind kind, @Nullable NodeName from) {}
 
-    private SafetyLog(MetadataStore store, MissingMessageCounter missingMessages, SerialExecutor executor) {
-        this.missingMessages = missingMessages;
+    private SafetyLog(MetadataStore store, MissingMessageCounter counter, SerialExecutor executor) {
+        this.counter = counter;
         this.store = store;
         this.executor = executor;
     }
 
     /** Starts logging. The reminders stop when the executor shuts down. */
-    public static void start(MetadataStore store, MissingMessageCounter missingMessages, SerialExecutor executor) {
-        SafetyLog log = new SafetyLog(store, missingMessages, executor);
+    public static void start(MetadataStore store, MissingMessageCounter counter, SerialExecutor executor) {
+        SafetyLog log = new SafetyLog(store, counter, executor);
         store.addListener(log);
-        executor.execute(() -> log.scheduleReminder(REMINDER_INTERVAL_NANOS));
+        executor.execute(() -> log.scheduleReminder(REMINDER_NANOS));
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class SafetyLog implements MetadataListener {
                             promotion -> new Failover(promotion.kind(), promotion.from()),
                             Collectors.mapping(Promotion::queue, Collectors.toList())))
                     .forEach((failover, queues) -> log(failover, describeQueues(queues)));
-            executor.execute(() -> scheduleReminder(FIRST_REMINDER_DELAY_NANOS));
+            executor.execute(() -> scheduleReminder(FIRST_REMINDER_NANOS));
         }
     }
 
@@ -99,14 +99,14 @@ public final class SafetyLog implements MetadataListener {
     }
 
     private void logReminder() {
-        scheduleReminder(REMINDER_INTERVAL_NANOS);
+        scheduleReminder(REMINDER_NANOS);
         ClusterImage image = store.cluster();
-        new SafetyAnalysis(image).incompleteQueuesByNode().forEach((node, incompleteQueues) -> {
-            List<QueueName> queues = incompleteQueues.stream()
-                    .filter(queue -> isReportedLocally(image.placement(queue)))
+        new SafetyAnalysis(image).incompleteQueuesByNode().forEach((node, incomplete) -> {
+            List<QueueName> queues = incomplete.stream()
+                    .filter(queue -> shouldReport(image.placement(queue)))
                     .toList();
             if (!queues.isEmpty()) {
-                describeMissingCount(queues)
+                describeMissing(queues)
                         .thenAccept(missingCount -> LOG.warn(
                                 "incomplete: {} older messages of {} may be only on {}. Start that node, and keep its disk",
                                 missingCount,
@@ -117,22 +117,18 @@ public final class SafetyLog implements MetadataListener {
     }
 
     /** Whether this node reports on the queue. Every node reports on a leaderless queue. */
-    private boolean isReportedLocally(@Nullable QueuePlacement queue) {
+    private boolean shouldReport(@Nullable QueuePlacement queue) {
         return queue != null && (queue.leader() == null || queue.isLedBy(store.localNode()));
     }
 
-    private CompletionStage<String> describeMissingCount(List<QueueName> queues) {
-        List<CompletableFuture<Long>> pendingCounts = queues.stream()
-                .map(queue -> missingMessages
-                        .count(queue)
-                        .exceptionally(failure -> 0L)
-                        .toCompletableFuture())
+    private CompletionStage<String> describeMissing(List<QueueName> queues) {
+        List<CompletableFuture<Long>> futures = queues.stream()
+                .map(queue -> counter.count(queue).exceptionally(failure -> 0L).toCompletableFuture())
                 .toList();
-        return CompletableFuture.allOf(pendingCounts.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                 .thenApply(ignored -> {
-                    LongSummaryStatistics counts = pendingCounts.stream()
-                            .mapToLong(CompletableFuture::join)
-                            .summaryStatistics();
+                    LongSummaryStatistics counts =
+                            futures.stream().mapToLong(CompletableFuture::join).summaryStatistics();
                     if (counts.getSum() == 0) {
                         return "an unknown number of";
                     }
@@ -141,12 +137,10 @@ public final class SafetyLog implements MetadataListener {
     }
 
     private static String describeQueues(List<QueueName> queues) {
-        String listedNames = queues.stream()
-                .limit(MAX_LISTED_QUEUES)
-                .map(QueueName::toString)
-                .collect(Collectors.joining(", "));
+        String names =
+                queues.stream().limit(MAX_LISTED).map(QueueName::toString).collect(Collectors.joining(", "));
         return queues.size() == 1
-                ? "queue " + listedNames
-                : queues.size() + " queues (" + listedNames + (queues.size() > MAX_LISTED_QUEUES ? ", ...)" : ")");
+                ? "queue " + names
+                : queues.size() + " queues (" + names + (queues.size() > MAX_LISTED ? ", ...)" : ")");
     }
 }

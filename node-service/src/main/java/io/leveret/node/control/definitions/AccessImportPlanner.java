@@ -36,31 +36,29 @@ final class AccessImportPlanner {
 
     private final DefinitionsFile file;
     private final ImportPlan plan;
-    private final VhostInitializer vhostInitializer;
-    private final Randomness randomness;
+    private final VhostInitializer initializer;
+    private final Randomness random;
 
-    AccessImportPlanner(
-            DefinitionsFile file, ImportPlan plan, VhostInitializer vhostInitializer, Randomness randomness) {
+    AccessImportPlanner(DefinitionsFile file, ImportPlan plan, VhostInitializer initializer, Randomness random) {
         this.file = file;
         this.plan = plan;
-        this.vhostInitializer = vhostInitializer;
-        this.randomness = randomness;
+        this.initializer = initializer;
+        this.random = random;
     }
 
     /** @param importer the user who gets all permissions in new vhosts, unless the file sets others; may be null */
     void planAll(@Nullable UserName importer) {
-        DefinitionsImage imageBefore = plan.image();
+        DefinitionsImage before = plan.image();
         plan.planLastWins(file.entries("users"), this::planUser);
         plan.planLastWins(file.entries("vhosts"), this::planVhost);
         // Planned sequentially, because a vhost's defaults may need a user created for an earlier vhost.
-        file.entries("vhosts").forEach(each -> plan.planEach(List.of(each), entry -> addDefaults(entry, imageBefore)));
+        file.entries("vhosts")
+                .forEach(vhostEntry -> plan.planEach(List.of(vhostEntry), entry -> addDefaults(entry, before)));
         plan.planLastWins(file.entries("permissions"), this::planPermission);
         plan.planLastWins(file.entries("topic_permissions"), this::planTopicPermission);
         plan.planEach(file.entries("vhosts"), entry -> {
             VhostName vhost = new VhostName(entry.addressableName());
-            if (importer != null
-                    && imageBefore.vhost(vhost) == null
-                    && plan.image().permission(importer, vhost) == null) {
+            if (importer != null && before.vhost(vhost) == null && plan.image().permission(importer, vhost) == null) {
                 plan.addUpdate(
                         entry,
                         new DefinitionChange.PutPermission(
@@ -77,8 +75,7 @@ final class AccessImportPlanner {
                     "not a hash. Is this a template that was not filled in? A password in clear belongs in 'password'");
             return;
         }
-        UserDefinition user =
-                UserResource.parseDefinition(name, entry.json(), file.hashingAlgorithm(entry), randomness);
+        UserDefinition user = UserResource.parseUser(name, entry.json(), file.hashingAlgorithm(entry), random);
         Map<String, Object> limits = Json.toMap(entry.json().path("limits"));
         List<String> errors = Limits.validate(Limits.USER_LIMIT_NAMES, limits);
         if (!errors.isEmpty()) {
@@ -105,12 +102,12 @@ final class AccessImportPlanner {
      * permissions.
      */
     private static void warnIfMistyped(ImportEntry entry, String tag) {
-        String normalizedTag = Normalizer.normalize(tag, Normalizer.Form.NFKC)
+        String normalized = Normalizer.normalize(tag, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
                 .replaceAll("[^a-z]", "");
-        if (!normalizedTag.equals(tag)
-                && normalizedTag.matches("administrator|monitoring|policymaker|management|impersonator")) {
-            entry.addNote("the tag '" + tag + "' grants nothing. Did you mean " + normalizedTag + "?");
+        if (!normalized.equals(tag)
+                && normalized.matches("administrator|monitoring|policymaker|management|impersonator")) {
+            entry.addNote("the tag '" + tag + "' grants nothing. Did you mean " + normalized + "?");
         }
     }
 
@@ -163,14 +160,14 @@ final class AccessImportPlanner {
         }
     }
 
-    private void addDefaults(ImportEntry entry, DefinitionsImage imageBefore) {
+    private void addDefaults(ImportEntry entry, DefinitionsImage before) {
         VhostName name = new VhostName(entry.addressableName());
-        if (imageBefore.vhost(name) != null || plan.image().vhost(name) == null) {
+        if (before.vhost(name) != null || plan.image().vhost(name) == null) {
             return;
         }
         boolean hasType = VhostResource.specifiesQueueType(
                 vhostField(entry, "default_queue_type").asString(""));
-        vhostInitializer.initialChanges(name, user -> plan.image().user(user) != null, randomness).stream()
+        initializer.initialChanges(name, user -> plan.image().user(user) != null, random).stream()
                 .filter(change -> !(hasType && change instanceof DefinitionChange.SetVhostSettings))
                 .forEach(change -> plan.addUpdate(entry, change));
     }

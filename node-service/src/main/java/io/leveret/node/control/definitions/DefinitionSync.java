@@ -49,13 +49,13 @@ public final class DefinitionSync implements RemoteDefinitionsImporter {
                 clusters.put(api, remoteApi);
             }
             ObjectNode missing = filterByVhost(remoteApi.get("/api/definitions"), vhost);
-            ObjectNode localDefinitions = filterByVhost(
+            ObjectNode local = filterByVhost(
                     Json.parse(Json.toBytes(
                             DefinitionsExport.exportAll(context.store().image(), context.version()))),
                     vhost);
             missing.properties().forEach(section -> {
                 Set<JsonNode> localObjects =
-                        new HashSet<>(localDefinitions.path(section.getKey()).values());
+                        new HashSet<>(local.path(section.getKey()).values());
                 ((ArrayNode) section.getValue()).removeIf(localObjects::contains);
             });
             List<String> errors = DefinitionsImport.plan(context, DefinitionsFile.of(missing), null)

@@ -58,8 +58,8 @@ public final class DefinitionsExport {
                         .map(user -> UserResource.view(user, image))
                         .toList(),
                 image.vhosts().values().stream()
-                        .map(vhost -> toExportView(
-                                vhost, image.vhostSettings(vhost.name()).defaultQueueType()))
+                        .map(vhost ->
+                                export(vhost, image.vhostSettings(vhost.name()).defaultQueueType()))
                         .toList(),
                 PermissionResource.listAll(image),
                 PermissionResource.listAllTopics(image),
@@ -93,7 +93,7 @@ public final class DefinitionsExport {
     private static List<ParameterView> parameters(DefinitionsImage image, Collection<VhostName> vhosts) {
         List<ParameterView> list = new ArrayList<>();
         for (VhostName vhost : vhosts) {
-            image.parameters(vhost).forEach(parameter -> list.add(toExportView(parameter)));
+            image.parameters(vhost).forEach(parameter -> list.add(export(parameter)));
             image.operatorPolicies(vhost)
                     .values()
                     .forEach(policy -> list.add(new ParameterView(
@@ -110,7 +110,7 @@ public final class DefinitionsExport {
         return list;
     }
 
-    private static ExportedVhost toExportView(VhostDefinition vhost, @Nullable String queueType) {
+    private static ExportedVhost export(VhostDefinition vhost, @Nullable String queueType) {
         return new ExportedVhost(
                 vhost.name().value(),
                 vhost.description(),
@@ -119,7 +119,7 @@ public final class DefinitionsExport {
                 new VhostView.Metadata(vhost.description(), vhost.tags(), queueType));
     }
 
-    private static ParameterView toExportView(ParameterDefinition parameter) {
+    private static ParameterView export(ParameterDefinition parameter) {
         Creator author = parameter.creator();
         Creator.Grant grant = author == null ? null : author.grant();
         return new ParameterView(
@@ -141,18 +141,17 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    private static @Nullable String vhostNameOrNull(VhostName vhost, boolean includeVhost) {
-        return includeVhost ? vhost.value() : null;
+    private static @Nullable String vhostOrNull(VhostName vhost, boolean withVhost) {
+        return withVhost ? vhost.value() : null;
     }
 
-    private static List<ExportedQueue> queues(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
+    private static List<ExportedQueue> queues(DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.queues(vhost).values().stream())
                 .filter(queue -> !queue.isExclusive())
                 .map(queue -> new ExportedQueue(
                         queue.name().value(),
-                        vhostNameOrNull(queue.name().vhost(), includeVhost),
+                        vhostOrNull(queue.name().vhost(), withVhost),
                         queue.isDurable(),
                         queue.isAutoDelete(),
                         arguments(image, queue)))
@@ -180,13 +179,13 @@ public final class DefinitionsExport {
     }
 
     private static List<ExportedExchange> exchanges(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .filter(DefinitionsExport::isExported)
                 .map(exchange -> new ExportedExchange(
                         exchange.name().value(),
-                        vhostNameOrNull(exchange.name().vhost(), includeVhost),
+                        vhostOrNull(exchange.name().vhost(), withVhost),
                         exchange.type(),
                         exchange.isDurable(),
                         exchange.isAutoDelete(),
@@ -196,14 +195,14 @@ public final class DefinitionsExport {
     }
 
     private static List<ExportedBinding> bindings(
-            DefinitionsImage image, Collection<VhostName> vhosts, boolean includeVhost) {
+            DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
                 .flatMap(exchange -> image.bindingsFrom(exchange.name()).stream())
                 .filter(binding -> !targetsOmittedQueue(image, binding))
                 .map(binding -> new ExportedBinding(
                         binding.source().value(),
-                        vhostNameOrNull(binding.vhost(), includeVhost),
+                        vhostOrNull(binding.vhost(), withVhost),
                         binding.destination().name(),
                         ExchangeResource.view(binding).destinationType(),
                         binding.bindingKey(),

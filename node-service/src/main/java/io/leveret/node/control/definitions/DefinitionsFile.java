@@ -22,7 +22,7 @@ public final class DefinitionsFile {
             List.of("parameters", "policies", "queues", "exchanges", "bindings");
 
     /** Matches RabbitMQ versions up to 3.5, which supported only MD5 and so export no hashing algorithm. */
-    private static final Pattern MD5_ONLY_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
+    private static final Pattern MD5_VERSIONS = Pattern.compile("([12]|3\\.[0-5])(\\..*)?");
 
     private final Map<String, List<ImportEntry>> byKind = new LinkedHashMap<>();
     private final Set<ImportEntry> usersWithMd5 = new HashSet<>();
@@ -60,7 +60,7 @@ public final class DefinitionsFile {
         }
         boolean isClusterWide = CLUSTER_SECTIONS.contains(kind);
         boolean hasMd5 = kind.equals("users")
-                && MD5_ONLY_VERSIONS
+                && MD5_VERSIONS
                         .matcher(json.path("rabbit_version").asString(""))
                         .matches();
         for (int i = 0; i < list.size(); i++) {

@@ -51,7 +51,7 @@ public final class DefinitionsImport {
      * Queues declared in one batch get similar placements, so a batch is limited to the number of queues already
      * declared, divided by this value.
      */
-    private static final int QUEUE_BATCH_DIVISOR = 8;
+    private static final int BATCH_DIVISOR = 8;
 
     private final Definitions store;
     private final DefinitionsFile file;
@@ -141,7 +141,7 @@ public final class DefinitionsImport {
      * @param author the user name to record in events
      */
     public DefinitionsImport apply(String author) {
-        return apply(author, appliedCount -> {});
+        return apply(author, applied -> {});
     }
 
     int changeCount() {
@@ -150,18 +150,17 @@ public final class DefinitionsImport {
 
     /** @param progress receives the number of changes applied so far */
     DefinitionsImport apply(String author, IntConsumer progress) {
-        int appliedCount = 0;
+        int applied = 0;
         for (List<Step> round : plan.rounds()) {
             int offset = 0;
             while (offset < round.size()) {
                 boolean isQueue = round.get(offset).change() instanceof DefinitionChange.DeclareQueue;
-                int batchSize =
-                        isQueue ? Math.min(MAX_QUEUES_IN_FLIGHT, 1 + offset / QUEUE_BATCH_DIVISOR) : MAX_IN_FLIGHT;
+                int batchSize = isQueue ? Math.min(MAX_QUEUES_IN_FLIGHT, 1 + offset / BATCH_DIVISOR) : MAX_IN_FLIGHT;
                 List<Step> batch = round.subList(offset, Math.min(round.size(), offset + batchSize));
                 proposeWithRetry(batch, author);
                 offset += batch.size();
-                appliedCount += batch.size();
-                progress.accept(appliedCount);
+                applied += batch.size();
+                progress.accept(applied);
             }
         }
         isApplied = true;

@@ -43,7 +43,7 @@ public final class DefinitionsResource {
     }
 
     private List<ImportProgress> importsOfAllNodes() {
-        return resources.cluster().collectFromAllNodes(activeImports.values(), "/node/imports", ImportProgress.class);
+        return resources.cluster().collectAll(activeImports.values(), "/node/imports", ImportProgress.class);
     }
 
     private HandlerResponse exportVhost(ControlRequest request) {
@@ -61,34 +61,34 @@ public final class DefinitionsResource {
         return importAll(request, request.vhost());
     }
 
-    /** @param targetVhost the vhost to import all objects into; null if each object names its own */
-    private HandlerResponse importAll(ControlRequest request, @Nullable VhostName targetVhost) {
+    /** @param vhost the vhost to import all objects into; null if each object names its own */
+    private HandlerResponse importAll(ControlRequest request, @Nullable VhostName vhost) {
         String node = resources.store().localNode().value();
         BiConsumer<Integer, Integer> progress =
                 (done, total) -> activeImports.put(request, new ImportProgress(node, request.author(), done, total));
         try {
             progress.accept(0, 0);
-            return importAll(request, targetVhost, progress);
+            return importAll(request, vhost, progress);
         } finally {
             activeImports.remove(request);
         }
     }
 
     private HandlerResponse importAll(
-            ControlRequest request, @Nullable VhostName targetVhost, BiConsumer<Integer, Integer> progress) {
+            ControlRequest request, @Nullable VhostName vhost, BiConsumer<Integer, Integer> progress) {
         JsonNode file = Json.parse(request.body());
         if (!file.isObject()) {
             throw ControlApiException.badRequest("failed_to_parse_json");
         }
-        DefinitionsFile definitions = new DefinitionsFile(targetVhost).add("", file);
-        DefinitionsImport plannedImport = DefinitionsImport.plan(
+        DefinitionsFile definitions = new DefinitionsFile(vhost).add("", file);
+        DefinitionsImport plan = DefinitionsImport.plan(
                 resources.requireWritable(),
                 request.flag("restore") ? definitions : definitions.skipReservedQueues(),
                 request.permissionHolder());
         boolean isDryRun = request.flag("dry-run");
         boolean includeReport = isDryRun || request.flag("report");
-        if (plannedImport.hasRefusedEntries()) {
-            ImportReport report = plannedImport.report();
+        if (plan.hasRefusedEntries()) {
+            ImportReport report = plan.report();
             ControlApiException refusal = ControlApiException.badRequest(String.join("\n", report.faults()));
             Map<String, Object> body = refusal.body();
             if (includeReport) {
@@ -97,12 +97,11 @@ public final class DefinitionsResource {
             return new HandlerResponse(refusal.status(), body, Map.of());
         }
         if (!isDryRun) {
-            plannedImport
-                    .apply(request.author(), done -> progress.accept(done, plannedImport.changeCount()))
+            plan.apply(request.author(), done -> progress.accept(done, plan.changeCount()))
                     .log("user '" + request.author() + "'");
             // Objects that already existed were not submitted, and an earlier import of them may still be in progress.
             Await.result(resources.requireWritable().store().whenPropagated());
         }
-        return includeReport ? HandlerResponse.ok(plannedImport.report()) : HandlerResponse.noContent();
+        return includeReport ? HandlerResponse.ok(plan.report()) : HandlerResponse.noContent();
     }
 }

@@ -43,9 +43,8 @@ final class ImportEntry {
         JsonNode value = json.path(field);
         if (!value.isString()) {
             // Scripts match on "undefined", the word that RabbitMQ uses for this error.
-            String missingMessage = "no " + field + " (the field is undefined)";
-            throw new IllegalArgumentException(
-                    json.hasNonNull(field) ? "the " + field + " must be a string" : missingMessage);
+            String missing = "no " + field + " (the field is undefined)";
+            throw new IllegalArgumentException(json.hasNonNull(field) ? "the " + field + " must be a string" : missing);
         }
         return value.stringValue();
     }

@@ -63,13 +63,12 @@ final class ImportNotes {
         }
         policy.definition().keySet().forEach(key -> addNoEffectNote(entry, key, INEFFECTIVE_KEYS.get(key)));
         if (policy.definition().get(PolicyKeys.HA_PARAMS) instanceof List<?> namedNodes) {
-            List<String> unknownNodes = namedNodes.stream()
+            List<String> unknown = namedNodes.stream()
                     .map(String::valueOf)
-                    .filter(each -> !nodes.contains(each))
+                    .filter(node -> !nodes.contains(node))
                     .toList();
-            if (!unknownNodes.isEmpty()) {
-                entry.addNote(
-                        "ha-params names nodes that this cluster does not have: " + String.join(", ", unknownNodes));
+            if (!unknown.isEmpty()) {
+                entry.addNote("ha-params names nodes that this cluster does not have: " + String.join(", ", unknown));
             }
         }
     }
@@ -119,11 +118,11 @@ final class ImportNotes {
 
     private static String describeTie(
             PolicyDefinition winner, PolicyDefinition loser, QueueDefinition queue, PolicyMatcher matcher) {
-        boolean isMirrorLost = loser.definition().containsKey(PolicyKeys.HA_MODE)
+        boolean losesMirrors = loser.definition().containsKey(PolicyKeys.HA_MODE)
                 && matcher.forQueue(queue).mirroring() == null;
         return "'%s' and '%s' have the same priority, so only the first applies to queues such as '%s'%s. Put the keys into one policy"
                 .formatted(
-                        winner.name(), loser.name(), queue.name().value(), isMirrorLost ? ", which have one copy" : "");
+                        winner.name(), loser.name(), queue.name().value(), losesMirrors ? ", which have one copy" : "");
     }
 
     /** Warns if a shovel's URI omits the vhost, which then means "/" rather than the shovel's own vhost. */

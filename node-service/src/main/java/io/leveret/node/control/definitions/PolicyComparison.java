@@ -66,14 +66,13 @@ final class PolicyComparison {
     @Nullable
     String describeDifference(QueueDefinition queue, JsonNode sourceQueue) {
         EffectivePolicy localPolicy = localPolicy(queue);
-        List<PolicyDefinition> regularCandidates = candidates(policies, queue, sourceQueue);
-        List<PolicyDefinition> operatorCandidates = candidates(operatorPolicies, queue, sourceQueue);
+        List<PolicyDefinition> regular = candidates(policies, queue, sourceQueue);
+        List<PolicyDefinition> operator = candidates(operatorPolicies, queue, sourceQueue);
         List<String> causes = new ArrayList<>();
-        addSelectionMismatch(causes, policies, regularCandidates, localPolicy.policy(), queue);
-        addSelectionMismatch(causes, operatorPolicies, operatorCandidates, localPolicy.operatorPolicy(), queue);
-        EffectivePolicy sourcePolicy =
-                EffectivePolicy.merge(mostSignificant(regularCandidates), mostSignificant(operatorCandidates));
-        boolean isCertain = regularCandidates.size() < 2 && operatorCandidates.size() < 2;
+        addSelectionMismatch(causes, policies, regular, localPolicy.policy(), queue);
+        addSelectionMismatch(causes, operatorPolicies, operator, localPolicy.operatorPolicy(), queue);
+        EffectivePolicy sourcePolicy = EffectivePolicy.merge(mostSignificant(regular), mostSignificant(operator));
+        boolean isCertain = regular.size() < 2 && operator.size() < 2;
 
         List<String> sentences = new ArrayList<>();
         if (!queue.type().replicatesByMajority()
@@ -85,7 +84,7 @@ final class PolicyComparison {
         }
         sentences.addAll(causes);
         if (!causes.isEmpty() && isCertain) {
-            sentences.add(describeKeyDifferences(sourcePolicy.definition(), localPolicy.definition(), queue.type()));
+            sentences.add(describeKeyDiff(sourcePolicy.definition(), localPolicy.definition(), queue.type()));
         }
         return sentences.isEmpty() ? null : joinSentences(sentences);
     }
@@ -169,36 +168,34 @@ final class PolicyComparison {
             return;
         }
         if (mirroring.mode() == HaMode.NODES) {
-            List<String> unknownNodes = mirroring.nodes().stream()
+            List<String> unknown = mirroring.nodes().stream()
                     .filter(node -> !dataNodes.contains(node))
                     .map(NodeName::value)
                     .toList();
-            if (!unknownNodes.isEmpty() && mirroring.asksForMirrors()) {
-                sentences.add((mirroring.nodes().size() - unknownNodes.size() < 2
-                                ? "it loses its mirrors"
-                                : "it loses mirrors")
-                        + ", because ha-params names nodes that this cluster does not have: "
-                        + String.join(", ", unknownNodes) + ". Name nodes of this cluster, or use ha-mode exactly");
+            if (!unknown.isEmpty() && mirroring.asksForMirrors()) {
+                sentences.add(
+                        (mirroring.nodes().size() - unknown.size() < 2 ? "it loses its mirrors" : "it loses mirrors")
+                                + ", because ha-params names nodes that this cluster does not have: "
+                                + String.join(", ", unknown) + ". Name nodes of this cluster, or use ha-mode exactly");
             }
             return;
         }
-        int sourceReplicas = Math.max(
+        int sourceCount = Math.max(
                 sourceQueue.path("members").size(),
                 1 + sourceQueue.path("slave_nodes").size());
-        int replicas =
+        int localCount =
                 mirroring.mode() == HaMode.ALL ? dataNodes.size() : Math.min(mirroring.count(), dataNodes.size());
-        if (replicas < sourceReplicas) {
-            sentences.add("its replicas drop from " + sourceReplicas + " to " + replicas
-                    + (replicas == dataNodes.size() ? ", the number of data nodes here. Add nodes first" : ""));
+        if (localCount < sourceCount) {
+            sentences.add("its replicas drop from " + sourceCount + " to " + localCount
+                    + (localCount == dataNodes.size() ? ", the number of data nodes here. Add nodes first" : ""));
         }
     }
 
-    private static String describeKeyDifferences(
-            Map<String, Object> sourceDefinition, Map<String, Object> localDefinition, QueueType type) {
-        Set<String> keys = new TreeSet<>(sourceDefinition.keySet());
-        keys.addAll(localDefinition.keySet());
+    private static String describeKeyDiff(Map<String, Object> source, Map<String, Object> local, QueueType type) {
+        Set<String> keys = new TreeSet<>(source.keySet());
+        keys.addAll(local.keySet());
         keys.removeIf(key -> (type.replicatesByMajority() && key.startsWith("ha-"))
-                || Objects.equals(sourceDefinition.get(key), localDefinition.get(key)));
+                || Objects.equals(source.get(key), local.get(key)));
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }
 
@@ -209,9 +206,9 @@ final class PolicyComparison {
         StringBuilder text = new StringBuilder(sentences.get(0));
         sentences.stream()
                 .skip(1)
-                .forEach(each -> text.append(". ")
-                        .append(Character.toUpperCase(each.charAt(0)))
-                        .append(each.substring(1)));
+                .forEach(sentence -> text.append(". ")
+                        .append(Character.toUpperCase(sentence.charAt(0)))
+                        .append(sentence.substring(1)));
         return text.toString();
     }
 }

@@ -44,8 +44,8 @@ final class PolicyReview {
         if (!file.hasPolicyList()) {
             return notes;
         }
-        Map<List<String>, JsonNode> sourceQueuesByName = new HashMap<>();
-        sourceQueues.forEach(element -> sourceQueuesByName.put(
+        Map<List<String>, JsonNode> sourceByName = new HashMap<>();
+        sourceQueues.forEach(element -> sourceByName.put(
                 List.of(element.path("vhost").asString(""), element.path(NAME).asString("")), element));
         Map<String, List<ImportEntry>> queues = byVhost(file.entries("queues"));
         Map<String, List<ImportEntry>> policies = byVhost(file.entries("policies"));
@@ -54,25 +54,25 @@ final class PolicyReview {
                 .toList());
         for (VhostName vhost : image.vhosts().keySet()) {
             List<ImportEntry> policyEntries = policies.getOrDefault(vhost.value(), List.of());
-            List<ImportEntry> operatorPolicyEntries = operatorPolicies.getOrDefault(vhost.value(), List.of());
+            List<ImportEntry> operatorEntries = operatorPolicies.getOrDefault(vhost.value(), List.of());
             List<ImportEntry> queueEntries = queues.getOrDefault(vhost.value(), List.of());
-            if (policyEntries.isEmpty() && operatorPolicyEntries.isEmpty() && queueEntries.isEmpty()) {
+            if (policyEntries.isEmpty() && operatorEntries.isEmpty() && queueEntries.isEmpty()) {
                 continue;
             }
             PolicyComparison comparison = new PolicyComparison(
                     sourcePolicies(vhost, policyEntries, false),
-                    sourcePolicies(vhost, operatorPolicyEntries, true),
+                    sourcePolicies(vhost, operatorEntries, true),
                     image,
                     vhost,
                     dataNodes);
             for (ImportEntry entry : queueEntries) {
                 QueueDefinition queue = image.queues(vhost).get(entry.optionalString(NAME));
-                JsonNode sourceQueue = sourceQueuesByName.getOrDefault(
+                JsonNode sourceQueue = sourceByName.getOrDefault(
                         List.of(vhost.value(), entry.optionalString(NAME)), MissingNode.getInstance());
                 addNote(notes, entry, queue == null ? null : comparison.describeDifference(queue, sourceQueue));
             }
             if (!file.isFromLeveret()) {
-                addPolicyNotes(notes, vhost, comparison, policyEntries, operatorPolicyEntries);
+                addPolicyNotes(notes, vhost, comparison, policyEntries, operatorEntries);
             }
         }
         return notes;
@@ -103,8 +103,8 @@ final class PolicyReview {
             Map<ImportEntry, String> notes,
             VhostName vhost,
             PolicyComparison comparison,
-            List<ImportEntry> policyEntries,
-            List<ImportEntry> operatorPolicyEntries) {
+            List<ImportEntry> entries,
+            List<ImportEntry> operatorEntries) {
         Map<String, List<QueueDefinition>> byPolicy = new HashMap<>();
         Map<String, List<QueueDefinition>> byOperatorPolicy = new HashMap<>();
         image.queues(vhost).values().forEach(queue -> {
@@ -115,9 +115,8 @@ final class PolicyReview {
                     .computeIfAbsent(effective.operatorPolicy(), name -> new ArrayList<>())
                     .add(queue);
         });
-        policyEntries.forEach(
-                entry -> addNote(notes, entry, describeWiderScope(entry, image.policies(vhost), byPolicy)));
-        operatorPolicyEntries.forEach(entry ->
+        entries.forEach(entry -> addNote(notes, entry, describeWiderScope(entry, image.policies(vhost), byPolicy)));
+        operatorEntries.forEach(entry ->
                 addNote(notes, entry, describeWiderScope(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
     }
 
@@ -127,9 +126,9 @@ final class PolicyReview {
      */
     private static @Nullable String describeWiderScope(
             ImportEntry entry,
-            Map<String, PolicyDefinition> policiesByName,
+            Map<String, PolicyDefinition> policies,
             Map<String, List<QueueDefinition>> queuesByPolicy) {
-        PolicyDefinition policy = policiesByName.get(entry.optionalString(NAME));
+        PolicyDefinition policy = policies.get(entry.optionalString(NAME));
         if (policy == null) {
             return null;
         }
@@ -141,18 +140,15 @@ final class PolicyReview {
                     .filter(queue -> QueueType.declaredBy(queue.arguments()) == type)
                     .map(queue -> queue.name().value())
                     .toList();
-            String outrankedPolicy = type.replicatesByMajority() || keys.isEmpty()
-                    ? null
-                    : findOutrankedMirroringPolicy(policy, policiesByName);
-            if (!keys.isEmpty() && (!names.isEmpty() || outrankedPolicy != null)) {
+            String outranked =
+                    type.replicatesByMajority() || keys.isEmpty() ? null : findOutrankedMirrorPolicy(policy, policies);
+            if (!keys.isEmpty() && (!names.isEmpty() || outranked != null)) {
                 sentences.add("RabbitMQ skips it for %s queues because of %s, but here it applies to %s%s. %s"
                         .formatted(
                                 type.keyword(),
                                 keys,
                                 names.isEmpty() ? "those that match" : describeQueues(names),
-                                outrankedPolicy == null
-                                        ? ""
-                                        : ", and outranks the mirroring policy '" + outrankedPolicy + "'",
+                                outranked == null ? "" : ", and outranks the mirroring policy '" + outranked + "'",
                                 "Set its apply-to to " + SourcePolicies.narrowerApplyTo(policy, type)));
             }
         }
@@ -160,15 +156,15 @@ final class PolicyReview {
     }
 
     /** Returns the name of a mirroring policy that the given policy outranks on classic queues, or null. */
-    private static @Nullable String findOutrankedMirroringPolicy(
-            PolicyDefinition policy, Map<String, PolicyDefinition> policiesByName) {
+    private static @Nullable String findOutrankedMirrorPolicy(
+            PolicyDefinition policy, Map<String, PolicyDefinition> policies) {
         if (!QueueType.CLASSIC.accepts(policy) || policy.definition().containsKey(PolicyKeys.HA_MODE)) {
             return null;
         }
-        return policiesByName.values().stream()
+        return policies.values().stream()
                 .filter(other ->
                         QueueType.CLASSIC.accepts(other) && other.definition().containsKey(PolicyKeys.HA_MODE))
-                .filter(other -> PolicyMatcher.PRECEDENCE_ORDER.compare(policy, other) < 0)
+                .filter(other -> PolicyMatcher.PRECEDENCE.compare(policy, other) < 0)
                 .map(PolicyDefinition::name)
                 .findFirst()
                 .orElse(null);

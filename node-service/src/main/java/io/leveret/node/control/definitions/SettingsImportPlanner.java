@@ -75,7 +75,7 @@ final class SettingsImportPlanner {
 
     private PolicyDefinition readPolicy(ImportEntry entry, JsonNode json, boolean isOperator) {
         PolicyDefinition policy =
-                PolicyResource.parseDefinition(plan.requireVhost(entry), entry.addressableName(), json, isOperator);
+                PolicyResource.parse(plan.requireVhost(entry), entry.addressableName(), json, isOperator);
         notes.checkPolicyKeys(entry, policy);
         return policy;
     }
@@ -88,14 +88,13 @@ final class SettingsImportPlanner {
             plan.add(entry, new DefinitionChange.PutOperatorPolicy(readPolicy(entry, asObject(value), true)));
         } else if (component.equals(VHOST_LIMITS)) {
             vhostsWithLimits.add(vhost);
-            plan.add(entry, putParameterChange(vhost, component, entry.addressableName(), asObject(value)));
+            plan.add(entry, putParameter(vhost, component, entry.addressableName(), asObject(value)));
         } else if (ParameterResource.COMPONENTS.contains(component)) {
             String name = entry.addressableName();
             Creator author = resolveAuthor(entry, plan.image().parameter(vhost, component, name));
             plan.add(
                     entry,
-                    new DefinitionChange.PutParameter(
-                            ParameterResource.parseDefinition(vhost, component, name, value, author)));
+                    new DefinitionChange.PutParameter(ParameterResource.parse(vhost, component, name, value, author)));
             if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
                 entry.addNote("it has no permissions, because its author '" + author + "' is not a user here");
             }
@@ -140,7 +139,7 @@ final class SettingsImportPlanner {
         VhostName vhost = new VhostName(entry.addressableName());
         JsonNode limits = asObject(entry.json().path("limits"));
         if (!limits.isEmpty() && !vhostsWithLimits.contains(vhost)) {
-            plan.addUpdate(entry, putParameterChange(vhost, VHOST_LIMITS, "limits", limits));
+            plan.addUpdate(entry, putParameter(vhost, VHOST_LIMITS, "limits", limits));
         }
     }
 
@@ -155,9 +154,8 @@ final class SettingsImportPlanner {
         }
     }
 
-    private static DefinitionChange putParameterChange(VhostName vhost, String component, String name, JsonNode value) {
-        return new DefinitionChange.PutParameter(
-                ParameterResource.parseDefinition(vhost, component, name, value, null));
+    private static DefinitionChange putParameter(VhostName vhost, String component, String name, JsonNode value) {
+        return new DefinitionChange.PutParameter(ParameterResource.parse(vhost, component, name, value, null));
     }
 
     /** Converts a list of pairs, which some versions export instead of an object. Other values are unchanged. */

@@ -112,14 +112,14 @@ final class SourcePolicies {
                 .filter(policy ->
                         isLeveret || unsupportedKeys(policy, queue.type()).isEmpty())
                 .toList();
-        List<PolicyDefinition> highestPriority = matching.stream()
+        List<PolicyDefinition> tied = matching.stream()
                 .takeWhile(policy -> policy.priority() == matching.get(0).priority())
                 .limit(isLeveret ? 1 : Integer.MAX_VALUE)
                 .toList();
-        return highestPriority.stream()
+        return tied.stream()
                 .filter(policy -> policy.name().equals(reportedName))
                 .findFirst()
                 .map(List::of)
-                .orElse(highestPriority);
+                .orElse(tied);
     }
 }

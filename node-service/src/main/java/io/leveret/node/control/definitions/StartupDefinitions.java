@@ -48,7 +48,7 @@ public final class StartupDefinitions {
         }
         List<Path> files;
         try (Stream<Path> entries = Files.list(path)) {
-            files = entries.filter(each -> each.toString().endsWith(".json"))
+            files = entries.filter(file -> file.toString().endsWith(".json"))
                     .sorted()
                     .toList();
         } catch (IOException e) {
@@ -61,8 +61,8 @@ public final class StartupDefinitions {
                             + ": this is a directory without *.json files. Check load_definitions, and the source of the volume mount");
         }
         DefinitionsFile definitions = new DefinitionsFile(null);
-        for (Path each : files) {
-            definitions.add(each.getFileName() + " ", readJson(each));
+        for (Path file : files) {
+            definitions.add(file.getFileName() + " ", readJson(file));
         }
         return new StartupDefinitions(path, definitions);
     }
@@ -97,12 +97,12 @@ public final class StartupDefinitions {
      */
     public void load(ControlContext context) throws IOException {
         try {
-            DefinitionsImport plannedImport = DefinitionsImport.plan(context, definitions, null);
-            if (plannedImport.hasRefusedEntries()) {
+            DefinitionsImport plan = DefinitionsImport.plan(context, definitions, null);
+            if (plan.hasRefusedEntries()) {
                 throw new IOException(
-                        path + ": " + String.join("; ", plannedImport.report().faults()));
+                        path + ": " + String.join("; ", plan.report().faults()));
             }
-            plannedImport.apply(Definitions.INTERNAL_AUTHOR).log(path.toString());
+            plan.apply(Definitions.INTERNAL_AUTHOR).log(path.toString());
         } catch (ControlApiException e) {
             if (e.status() != LIMIT_REACHED_STATUS) {
                 throw new IOException(path + ": " + e.reason());

@@ -47,7 +47,7 @@ final class TopologyImportPlanner {
             return;
         }
         throwIfPresent(DefinitionImportValidator.validate(queue));
-        planDeclaration(
+        declare(
                 entry,
                 new DefinitionChange.DeclareQueue(queue, null),
                 plan.image().queue(queue.name()) != null);
@@ -104,14 +104,14 @@ final class TopologyImportPlanner {
         if (!exists && DelayQueue.isNeededBy(exchange)) {
             plan.addUpdate(entry, new DefinitionChange.DeclareQueue(DelayQueue.of(exchange), null));
         }
-        planDeclaration(entry, new DefinitionChange.DeclareExchange(exchange), exists);
+        declare(entry, new DefinitionChange.DeclareExchange(exchange), exists);
     }
 
     /**
      * Plans a declaration. An existing object with different properties is kept, because replacing it could delete
      * messages.
      */
-    private void planDeclaration(ImportEntry entry, DefinitionChange change, boolean exists) {
+    private void declare(ImportEntry entry, DefinitionChange change, boolean exists) {
         plan.add(
                 entry,
                 change,

@@ -55,25 +55,25 @@ public final class ControlApiException extends RuntimeException {
         return new ControlApiException(502, "auth_backend_unavailable", String.valueOf(outage.getMessage()));
     }
 
-    static ControlApiException of(AccessRefusedException accessRefusal) {
-        BackendUnavailableException outage = accessRefusal.outage();
+    static ControlApiException of(AccessRefusedException denial) {
+        BackendUnavailableException outage = denial.outage();
         if (outage != null) {
             return of(outage);
         }
-        return accessRefusal.isPassive() ? badRequest(String.valueOf(accessRefusal.getMessage())) : accessRefused();
+        return denial.isPassive() ? badRequest(String.valueOf(denial.getMessage())) : accessRefused();
     }
 
     /** Maps an exception thrown by a handler to an HTTP error, or returns null if it is an internal error. */
-    public static @Nullable ControlApiException fromException(RuntimeException thrown) {
-        if (thrown instanceof ControlApiException refusal) {
+    public static @Nullable ControlApiException fromException(RuntimeException e) {
+        if (e instanceof ControlApiException refusal) {
             return refusal;
-        } else if (thrown instanceof AccessRefusedException accessRefusal) {
-            return of(accessRefusal);
-        } else if (thrown instanceof BackendUnavailableException outage) {
+        } else if (e instanceof AccessRefusedException denial) {
+            return of(denial);
+        } else if (e instanceof BackendUnavailableException outage) {
             return of(outage);
         }
         // Names and definitions reject invalid values with this exception, and its message is meant for users.
-        return thrown instanceof IllegalArgumentException ? badRequest(String.valueOf(thrown.getMessage())) : null;
+        return e instanceof IllegalArgumentException ? badRequest(String.valueOf(e.getMessage())) : null;
     }
 
     /** Creates a 503 error: nothing was changed, so the client may retry on another node. */

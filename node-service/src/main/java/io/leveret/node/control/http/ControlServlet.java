@@ -46,29 +46,28 @@ public final class ControlServlet extends HttpServlet {
     private final transient RequestGuard guard;
     private final transient Tickets tickets;
     private final transient Routes routes;
-    private final transient Supplier<MessagePool> poolSupplier;
+    private final transient Supplier<MessagePool> pool;
 
-    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> poolSupplier) {
+    public ControlServlet(RequestGuard guard, Tickets tickets, Routes routes, Supplier<MessagePool> pool) {
         this.guard = guard;
         this.tickets = tickets;
         this.routes = routes;
-        this.poolSupplier = poolSupplier;
+        this.pool = pool;
     }
 
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         response.setHeader(Receivers.HEADER, guard.receiverId());
         response.setIntHeader(ControlVersion.HEADER, ControlVersion.CURRENT);
-        try (MessagePool.Share share = poolSupplier.get().share(MessagePool.Use.REQUESTS)) {
+        try (MessagePool.Share share = pool.get().share(MessagePool.Use.REQUESTS)) {
             write(handleAndMapErrors(request, new RequestMemory(share)), response);
         }
     }
 
     @SuppressWarnings("IllegalCatch") // executor boundary: an internal error returns 500 and affects no other request
-    private HandlerResponse handleAndMapErrors(HttpServletRequest request, RequestMemory requestMemory)
-            throws IOException {
+    private HandlerResponse handleAndMapErrors(HttpServletRequest request, RequestMemory memory) throws IOException {
         try {
-            return dispatch(request, requestMemory);
+            return dispatch(request, memory);
         } catch (ControlApiException e) {
             if (e.status()
                     != UNAUTHORIZED) { // drain the body, or a client that is still sending would miss the response
@@ -91,14 +90,14 @@ public final class ControlServlet extends HttpServlet {
         }
     }
 
-    private HandlerResponse dispatch(HttpServletRequest request, RequestMemory requestMemory) throws IOException {
+    private HandlerResponse dispatch(HttpServletRequest request, RequestMemory memory) throws IOException {
         String query = request.getQueryString();
         String target = request.getRequestURI() + (query == null ? "" : "?" + query);
         String user = header(request, ControlSignature.USER_HEADER);
-        String digestHeader = header(request, ControlSignature.BODY_HEADER);
-        byte[] unverifiedBody =
-                digestHeader.isEmpty() ? request.getInputStream().readNBytes(MAX_UNVERIFIED_BYTES) : new byte[0];
-        String digest = digestHeader.isEmpty() ? ControlSignature.digest(unverifiedBody) : digestHeader;
+        String sentDigest = header(request, ControlSignature.BODY_HEADER);
+        byte[] unverified =
+                sentDigest.isEmpty() ? request.getInputStream().readNBytes(MAX_UNVERIFIED_BYTES) : new byte[0];
+        String digest = sentDigest.isEmpty() ? ControlSignature.digest(unverified) : sentDigest;
         guard.check(
                 new ControlSignature.Request(
                         request.getMethod(),
@@ -114,7 +113,7 @@ public final class ControlServlet extends HttpServlet {
                     "the caller has version " + version + " of the control API, and this node has "
                             + ControlVersion.CURRENT + ". Use programs that are at most one release apart");
         }
-        byte[] body = digestHeader.isEmpty() ? unverifiedBody : readBody(request, digest, requestMemory);
+        byte[] body = sentDigest.isEmpty() ? unverified : readBody(request, digest, memory);
         List<String> path = segments(request.getRequestURI());
         Routes.Match match = routes.find(request.getMethod(), path);
         BodyLimits.check(body, path.get(0).equals("definitions"), HeapBudget.heapBytes());
@@ -125,19 +124,18 @@ public final class ControlServlet extends HttpServlet {
                 headers(request),
                 body,
                 login(user),
-                requestMemory);
+                memory);
         return match.handler().handle(controlRequest);
     }
 
     /** Reads the body and verifies it against the signed digest. */
-    private static byte[] readBody(HttpServletRequest request, String digest, RequestMemory requestMemory)
-            throws IOException {
+    private static byte[] readBody(HttpServletRequest request, String digest, RequestMemory memory) throws IOException {
         long length = Math.max(0, request.getContentLengthLong());
         if (length > MAX_BODY_BYTES) {
             throw new ControlApiException(
                     413, "too_large", "the request body exceeds the limit of " + MAX_BODY_BYTES + " bytes");
         }
-        if (length > SMALL_BODY_BYTES && !requestMemory.tryReserve(length)) {
+        if (length > SMALL_BODY_BYTES && !memory.tryReserve(length)) {
             throw ControlApiException.unavailable("too many large requests are in progress");
         }
         byte[] body = request.getInputStream().readNBytes((int) length);
@@ -179,11 +177,11 @@ public final class ControlServlet extends HttpServlet {
         Map<String, String> values = new LinkedHashMap<>();
         if (query != null) {
             for (String pair : query.split("&")) {
-                int separatorIndex = pair.indexOf('=');
-                String name = separatorIndex < 0 ? pair : pair.substring(0, separatorIndex);
+                int split = pair.indexOf('=');
+                String name = split < 0 ? pair : pair.substring(0, split);
                 values.put(
                         percentDecode(name).toLowerCase(Locale.ROOT),
-                        separatorIndex < 0 ? "" : percentDecode(pair.substring(separatorIndex + 1)));
+                        split < 0 ? "" : percentDecode(pair.substring(split + 1)));
             }
         }
         return values;

@@ -24,26 +24,20 @@ public final class PeerControlClient {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     /** Marks a request as forwarded, because the node that first received it records it in the timeline. */
-    private static final Map<String, String> VIA_NODE_HEADER =
-            Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
+    private static final Map<String, String> VIA_NODE = Map.of(TimelineEntry.VIA_HEADER, TimelineEntry.Author.NODE);
 
     private final SignedClient client;
     private final Duration timeout;
     private final HttpTransport transport = new HttpTransport(CONNECT_TIMEOUT);
 
-    public PeerControlClient(
-            ControlSignature signature, NodeClock clock, Randomness randomness, boolean isTlsRequired) {
-        this(signature, clock, randomness, isTlsRequired, RESPONSE_TIMEOUT);
+    public PeerControlClient(ControlSignature signature, NodeClock clock, Randomness random, boolean isTlsRequired) {
+        this(signature, clock, random, isTlsRequired, RESPONSE_TIMEOUT);
     }
 
     PeerControlClient(
-            ControlSignature signature,
-            NodeClock clock,
-            Randomness randomness,
-            boolean isTlsRequired,
-            Duration timeout) {
+            ControlSignature signature, NodeClock clock, Randomness random, boolean isTlsRequired, Duration timeout) {
         this.timeout = timeout;
-        this.client = new SignedClient(signature, clock::currentTimeMillis, randomness::fill, isTlsRequired);
+        this.client = new SignedClient(signature, clock::currentTimeMillis, random::fill, isTlsRequired);
     }
 
     /** A response from another node. {@code isTls} is true if it was received over TLS. */
@@ -69,14 +63,13 @@ public final class PeerControlClient {
             String target, String address, String method, String path, byte[] body) {
         return client.sendAsync(
                         ControlRequest.of(address, method, "/control" + path, body, timeout)
-                                .withHeaders(VIA_NODE_HEADER),
+                                .withHeaders(VIA_NODE),
                         transport)
                 .thenApply(response -> new PeerControlResponse(
                         response.status(),
                         response.body(),
                         "https".equals(response.uri().getScheme())))
-                .exceptionallyCompose(
-                        thrown -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(thrown))));
+                .exceptionallyCompose(e -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(e))));
     }
 
     /**

@@ -10,18 +10,17 @@ import java.util.function.BooleanSupplier;
 final class ProbeServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 
-    private final transient BooleanSupplier readinessCheck;
+    private final transient BooleanSupplier readiness;
 
-    ProbeServlet(BooleanSupplier readinessCheck) {
-        this.readinessCheck = readinessCheck;
+    ProbeServlet(BooleanSupplier readiness) {
+        this.readiness = readiness;
     }
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         switch (request.getRequestURI()) {
             case "/actuator/health/liveness" -> writeStatus(true, response);
-            case "/actuator/health", "/actuator/health/readiness" ->
-                writeStatus(readinessCheck.getAsBoolean(), response);
+            case "/actuator/health", "/actuator/health/readiness" -> writeStatus(readiness.getAsBoolean(), response);
             default -> response.setStatus(HttpServletResponse.SC_NOT_FOUND);
         }
     }

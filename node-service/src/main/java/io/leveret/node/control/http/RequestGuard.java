@@ -72,7 +72,7 @@ public final class RequestGuard {
      */
     Map<String, String> voucherHeaders(String nonce) {
         List<String> vouchers = tls.certificates().stream()
-                .map(each -> signature.vouch(nonce, each))
+                .map(cert -> signature.vouch(nonce, cert))
                 .toList();
         return vouchers.isEmpty() ? Map.of() : Map.of(Receivers.TLS_HEADER, String.join(",", vouchers));
     }

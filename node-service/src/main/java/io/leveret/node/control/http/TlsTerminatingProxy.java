@@ -35,19 +35,19 @@ public final class TlsTerminatingProxy implements AutoCloseable {
     /** Connection limit. Each connection uses three file descriptors. */
     private static final int MAX_SOCKETS = 250;
 
-    private static final int TLS_HANDSHAKE_RECORD_TYPE = 22;
+    private static final int TLS_HANDSHAKE_RECORD = 22;
 
-    private final InetSocketAddress backendAddress;
+    private final InetSocketAddress backend;
     private final TlsMaterial tls;
     private final EventLoops loop;
     private int connectionCount;
 
     /** @throws IllegalStateException if the port is in use */
     public TlsTerminatingProxy(
-            InetSocketAddress address, InetSocketAddress backendAddress, TlsMaterial tls, FaultHandler faultHandler) {
-        this.backendAddress = backendAddress;
+            InetSocketAddress address, InetSocketAddress backend, TlsMaterial tls, FaultHandler onFault) {
+        this.backend = backend;
         this.tls = tls;
-        this.loop = new EventLoops(1, faultHandler);
+        this.loop = new EventLoops(1, onFault);
         ChannelFuture bindFuture = new ServerBootstrap()
                 .group(loop.group())
                 .channel(EventLoops.serverChannelType())
@@ -76,7 +76,7 @@ public final class TlsTerminatingProxy implements AutoCloseable {
                 .group(client.eventLoop())
                 .channel(EventLoops.clientChannelType())
                 .handler(new Relay(client))
-                .connect(backendAddress);
+                .connect(backend);
         client.pipeline().addLast(new TlsDetector(), new Relay(backendConnect.channel()));
         backendConnect.addListener(connected -> {
             if (connected.isSuccess()) {
@@ -89,14 +89,14 @@ public final class TlsTerminatingProxy implements AutoCloseable {
 
     private final class TlsDetector extends ByteToMessageDecoder {
         @Override
-        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD_TYPE) {
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+            if (in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD) {
                 SSLEngine engine = tls.context().createSSLEngine();
                 engine.setUseClientMode(false);
                 TlsProtocols.restrict(engine);
-                context.pipeline().replace(this, "tls", new SslHandler(engine));
+                ctx.pipeline().replace(this, "tls", new SslHandler(engine));
             } else {
-                context.pipeline().remove(this);
+                ctx.pipeline().remove(this);
             }
         }
     }
@@ -110,24 +110,24 @@ public final class TlsTerminatingProxy implements AutoCloseable {
         }
 
         @Override
-        public void channelRead(ChannelHandlerContext context, Object bytes) {
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
             peer.writeAndFlush(bytes);
         }
 
         @Override
-        public void channelWritabilityChanged(ChannelHandlerContext context) {
-            peer.config().setAutoRead(context.channel().isWritable());
+        public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+            peer.config().setAutoRead(ctx.channel().isWritable());
         }
 
         @Override
-        public void channelInactive(ChannelHandlerContext context) {
+        public void channelInactive(ChannelHandlerContext ctx) {
             peer.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
 
         @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            LOG.debug("control connection from {} ended", context.channel().remoteAddress(), cause);
-            context.close();
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            LOG.debug("control connection from {} ended", ctx.channel().remoteAddress(), cause);
+            ctx.close();
         }
     }
 

@@ -28,21 +28,21 @@ final class LocalBacklogScanner {
     static MigrationBacklog scan(ClusterView cluster) throws MigrationException {
         ClusterImage image = cluster.image();
         List<NodeReport> reports = cluster.reports(Set.of(Part.QUEUES, Part.CONNECTIONS), ClusterView.Selection.ALL);
-        List<String> unresponsiveNodes = image.nodes().values().stream()
+        List<String> unresponsive = image.nodes().values().stream()
                 .filter(ClusterNode::isLive)
                 .map(node -> node.name().value())
                 .filter(name ->
                         reports.stream().noneMatch(report -> report.node().equals(name)))
                 .toList();
-        if (!unresponsiveNodes.isEmpty()) {
-            throw new MigrationException("request to " + String.join(", ", unresponsiveNodes)
+        if (!unresponsive.isEmpty()) {
+            throw new MigrationException("request to " + String.join(", ", unresponsive)
                     + " failed or timed out. See 'leveretctl cluster_status'");
         }
         Map<QueueName, QueueFigures> statsByQueue = new HashMap<>();
         List<RemainingClient> clients = new ArrayList<>();
         for (NodeReport report : reports) {
             Objects.requireNonNull(report.queues())
-                    .forEach(each -> statsByQueue.put(QueueName.of(each.vhost(), each.name()), each.figures()));
+                    .forEach(queue -> statsByQueue.put(QueueName.of(queue.vhost(), queue.name()), queue.figures()));
             Objects.requireNonNull(report.connections()).forEach(connection -> clients.add(toClient(connection)));
         }
         List<QueueBacklog> queues = image.definitions().vhosts().keySet().stream()

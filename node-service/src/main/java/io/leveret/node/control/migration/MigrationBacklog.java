@@ -35,32 +35,31 @@ record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients
     }
 
     /** Returns the reason why the cluster cannot be stopped yet, or null if it can. */
-    static @Nullable String blockingReason(List<MovingQueue> queues, int clientCount) {
+    static @Nullable String blockingReason(List<MovingQueue> queues, int clients) {
         List<String> reasons = new ArrayList<>();
-        List<MovingQueue> nonEmptyQueues = queues.stream()
+        List<MovingQueue> nonEmpty = queues.stream()
                 .filter(queue -> Objects.requireNonNullElse(queue.left(), 0L) > 0)
                 .toList();
-        if (!nonEmptyQueues.isEmpty()) {
-            long messages = nonEmptyQueues.stream()
+        if (!nonEmpty.isEmpty()) {
+            long messages = nonEmpty.stream()
                     .mapToLong(queue -> Objects.requireNonNull(queue.left()))
                     .sum();
-            reasons.add(messages + " messages are left, in "
-                    + describeQueues(nonEmptyQueues, queue -> String.valueOf(queue.left())));
+            reasons.add(
+                    messages + " messages are left, in " + describe(nonEmpty, queue -> String.valueOf(queue.left())));
         }
-        List<MovingQueue> unknownQueues =
+        List<MovingQueue> unknown =
                 queues.stream().filter(queue -> queue.left() == null).toList();
-        if (!unknownQueues.isEmpty()) {
-            reasons.add("the length is unknown for "
-                    + describeQueues(unknownQueues, queue -> String.valueOf(queue.reason())));
+        if (!unknown.isEmpty()) {
+            reasons.add("the length is unknown for " + describe(unknown, queue -> String.valueOf(queue.reason())));
         }
-        if (clientCount > 0) {
-            reasons.add(clientCount + " clients are still connected"
+        if (clients > 0) {
+            reasons.add(clients + " clients are still connected"
                     + (reasons.isEmpty() ? ", which --ignore-clients accepts" : ""));
         }
         return reasons.isEmpty() ? null : String.join("; ", reasons);
     }
 
-    private static String describeQueues(List<MovingQueue> queues, Function<MovingQueue, String> detail) {
+    private static String describe(List<MovingQueue> queues, Function<MovingQueue, String> detail) {
         return queues.stream()
                         .limit(MAX_LISTED_QUEUES)
                         .map(queue ->

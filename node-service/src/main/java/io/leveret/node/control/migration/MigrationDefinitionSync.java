@@ -45,7 +45,7 @@ public final class MigrationDefinitionSync {
         Migration migration = image.definitions().internal().migration();
         if (migration == null
                 || !isFirstNode(image)
-                || !MigrationResource.isAuthorAdministrator(migration, image.definitions())) {
+                || !MigrationResource.isAuthorAdmin(migration, image.definitions())) {
             currentKey = List.of();
             changeFilter = new DefinitionChangeFilter(List.of());
             return List.of();
@@ -59,9 +59,9 @@ public final class MigrationDefinitionSync {
         }
         String host = "the other cluster";
         try {
-            SourceClusterApi remoteApi = new SourceClusterApi(migration.source());
-            host = remoteApi.host();
-            return sync(migration, remoteApi);
+            SourceClusterApi api = new SourceClusterApi(migration.source());
+            host = api.host();
+            return sync(migration, api);
         } catch (MigrationException e) {
             return failureMessage(migration, host, String.valueOf(e.getMessage()));
         } catch (ControlApiException e) {
@@ -81,36 +81,34 @@ public final class MigrationDefinitionSync {
                 .equals(Optional.of(context.store().localNode()));
     }
 
-    private List<String> sync(Migration migration, SourceClusterApi remoteApi) throws MigrationException {
-        JsonNode remoteDefinitions = remoteApi.get(DEFINITIONS_PATH);
-        JsonNode localDefinitions =
-                Json.parse(DefinitionsExport.toJson(context.store().image(), context.version()));
-        JsonNode sourceDefinitions = migration.isReverse() ? localDefinitions : remoteDefinitions;
-        ObjectNode toCopy = changeFilter.selectChanges(
-                sourceDefinitions, migration.isReverse() ? remoteDefinitions : localDefinitions);
+    private List<String> sync(Migration migration, SourceClusterApi api) throws MigrationException {
+        JsonNode remote = api.get(DEFINITIONS_PATH);
+        JsonNode local = Json.parse(DefinitionsExport.toJson(context.store().image(), context.version()));
+        JsonNode source = migration.isReverse() ? local : remote;
+        ObjectNode toCopy = changeFilter.selectChanges(source, migration.isReverse() ? remote : local);
         // The read may have been slow, and nothing may be added once the migration has ended or reversed.
-        Migration currentMigration = context.store().image().internal().migration();
-        if (currentMigration == null || currentMigration.isReverse() != migration.isReverse()) {
+        Migration current = context.store().image().internal().migration();
+        if (current == null || current.isReverse() != migration.isReverse()) {
             return List.of();
         }
         Map<JsonNode, String> omitted = toCopy.isEmpty()
                 ? Map.of()
                 : migration.isReverse()
-                        ? importRemotely(remoteApi, toCopy)
+                        ? importRemotely(api, toCopy)
                         : DefinitionsImport.plan(context, DefinitionsFile.of(toCopy), null)
                                 .apply(Definitions.INTERNAL_AUTHOR)
                                 .omissionReasons();
-        changeFilter.completeRound(sourceDefinitions, omitted.keySet());
+        changeFilter.completeRound(source, omitted.keySet());
         return describeOmitted(toCopy, omitted);
     }
 
     /** Imports objects into the remote cluster one at a time, because RabbitMQ aborts an import at the first error. */
-    private static Map<JsonNode, String> importRemotely(SourceClusterApi remoteApi, ObjectNode toCopy) {
+    private static Map<JsonNode, String> importRemotely(SourceClusterApi api, ObjectNode toCopy) {
         Map<JsonNode, String> omitted = new IdentityHashMap<>();
         for (String kind : DefinitionChangeFilter.TOPOLOGY_KINDS) {
             for (JsonNode element : toCopy.path(kind)) {
                 try {
-                    remoteApi.send("POST", DEFINITIONS_PATH, Map.of(kind, List.of(element)));
+                    api.send("POST", DEFINITIONS_PATH, Map.of(kind, List.of(element)));
                 } catch (MigrationException e) {
                     omitted.put(element, String.valueOf(e.getMessage()));
                 }

@@ -61,7 +61,7 @@ final class MigrationDrainCheck {
         do {
             sleep(POLL_INTERVAL_MILLIS);
             if (clock.nanoTime() - startNanos > CLOSE_TIMEOUT_NANOS) {
-                throw notFinishedError("the bridges on " + resources.store().localNode() + " did not close in time");
+                throw notFinished("the bridges on " + resources.store().localNode() + " did not close in time");
             }
         } while (resources.context().bridges().localBridges().stream()
                 .anyMatch(bridge -> BridgeManager.isSuspendable(bridge.plan())));
@@ -93,10 +93,10 @@ final class MigrationDrainCheck {
     /**
      * Runs the given action if no messages or clients remain, and rejects the request otherwise.
      *
-     * @param finishAction receives the final view
+     * @param action receives the final view
      */
     HandlerResponse finishIfEmpty(
-            Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> finishAction) {
+            Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> action) {
         // Check before closing the bridges, because the resulting requeue counts against delivery limits.
         rejectIfBlocked(blockingReason(status.view(migration, false), ignoreClients));
         List<NodeName> otherNodes = resources.cluster().otherLiveNodes();
@@ -108,10 +108,10 @@ final class MigrationDrainCheck {
             otherNodes.forEach(node -> callNode(node, "PUT", SUSPENSION_PATH));
             MigrationView view = confirmEmpty(migration, ignoreClients);
             if (clock.nanoTime() - startNanos > MAX_SUSPENSION.toNanos()) {
-                throw notFinishedError(
+                throw notFinished(
                         "counting the remaining messages timed out after " + MAX_SUSPENSION.toSeconds() + " seconds");
             }
-            return finishAction.apply(view);
+            return action.apply(view);
         } finally {
             resume();
             otherNodes.forEach(this::resume);
@@ -150,25 +150,25 @@ final class MigrationDrainCheck {
     }
 
     private void callNode(NodeName node, String method, String route) {
-        int httpStatus = resources
+        int code = resources
                 .cluster()
                 .forward(node, method, "/" + route, new byte[0])
                 .status();
-        if (httpStatus >= 300) {
-            throw notFinishedError(
-                    httpStatus == 404
+        if (code >= 300) {
+            throw notFinished(
+                    code == 404
                             ? "node " + node + " runs an older release. Upgrade it first"
-                            : "node " + node + " responded with " + httpStatus);
+                            : "node " + node + " responded with " + code);
         }
     }
 
     private static void rejectIfBlocked(@Nullable String blockingReason) {
         if (blockingReason != null) {
-            throw notFinishedError(blockingReason);
+            throw notFinished(blockingReason);
         }
     }
 
-    private static ControlApiException notFinishedError(String reason) {
+    private static ControlApiException notFinished(String reason) {
         return ControlApiException.badRequest(
                 "the migration is not finished: " + reason + ". See 'leveretctl migrate status'");
     }

@@ -55,8 +55,8 @@ public final class MigrationResource {
     private static final String PARAMETERS = "parameters";
     private static final String TEST_BODY = "a test of the migration";
     private static final long TEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
-    private static final long TEST_POLL_INTERVAL_MILLIS = 100;
-    private static final Map<String, Object> TEST_QUEUE_ARGUMENTS = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
+    private static final long TEST_POLL_MILLIS = 100;
+    private static final Map<String, Object> TEST_QUEUE_ARGS = Map.of("x-expires", TimeUnit.MINUTES.toMillis(1));
 
     private final ResourceContext resources;
     private final NodeClock clock;
@@ -87,16 +87,16 @@ public final class MigrationResource {
         }
     }
 
-    private SourceSnapshot readSource(SourceClusterApi sourceApi) throws MigrationException {
-        JsonNode definitions = sourceApi.get("/api/definitions");
+    private SourceSnapshot readSource(SourceClusterApi api) throws MigrationException {
+        JsonNode definitions = api.get("/api/definitions");
         return new SourceSnapshot(
                 definitions,
-                sourceApi.get("/api/queues"),
-                sourceApi.get("/api/overview").path("listeners"),
+                api.get("/api/queues"),
+                api.get("/api/overview").path("listeners"),
                 ExternalUserCheck.findings(
                         definitions,
-                        sourceApi.get("/api/connections?columns=user"),
-                        sourceApi.get("/api/nodes?columns=enabled_plugins"),
+                        api.get("/api/connections?columns=user"),
+                        api.get("/api/nodes?columns=enabled_plugins"),
                         resources.context().authenticator().chain()));
     }
 
@@ -130,15 +130,15 @@ public final class MigrationResource {
             DefinitionsImage image,
             Map<JsonNode, String> errors,
             @Nullable String testResult) {
-        DefinitionsImport plannedImport = plan(snapshot.definitions);
-        Map<JsonNode, String> allErrors = plannedImport.omissionReasons();
+        DefinitionsImport plan = plan(snapshot.definitions);
+        Map<JsonNode, String> allErrors = plan.omissionReasons();
         allErrors.putAll(errors);
         List<MigrationFinding> findings = new ArrayList<>(snapshot.loginFindings);
         findings.addAll(new MigrationReview(
                         snapshot.definitions,
                         snapshot.queues,
                         (kind, object) -> allErrors.get(object),
-                        plannedImport.policyDifferences(snapshot.queues)::get,
+                        plan.policyDifferences(snapshot.queues)::get,
                         name -> image.user(new UserName(name)) != null)
                 .findings(snapshot.listeners));
         return new MigrationReport(
@@ -187,30 +187,29 @@ public final class MigrationResource {
     }
 
     /** Stores the migration. Its links then run with the permissions of the calling user. */
-    private void saveMigration(ControlRequest request, Migration migration) {
+    private void save(ControlRequest request, Migration migration) {
         resources.submit(new DefinitionChange.SetMigration(
                 migration.withAuthor(resources.creator(request, permissions -> List.of()))));
     }
 
     private HandlerResponse start(ControlRequest request) {
         Migration existing = currentMigration();
-        if (existing != null && !existing.isReverse() && isAuthorAdministrator(existing, image())) {
+        if (existing != null && !existing.isReverse() && isAuthorAdmin(existing, image())) {
             throw ControlApiException.badRequest(
                     "a migration is under way. End it first with 'leveretctl migrate finish'");
         }
         resources.requireWritable();
         try {
-            SourceClusterApi sourceApi = new SourceClusterApi(existing == null ? source(request) : existing.source());
-            SourceSnapshot snapshot = readSource(sourceApi);
+            SourceClusterApi api = new SourceClusterApi(existing == null ? source(request) : existing.source());
+            SourceSnapshot snapshot = readSource(api);
             DefinitionsImage imageBefore = image();
             if (existing != null) {
-                QueueName testQueue = sendTestMessage(sourceApi, snapshot);
-                saveMigration(request, existing.isReverse() ? existing.withDirection(false) : existing);
+                QueueName testQueue = sendTestMessage(api, snapshot);
+                save(request, existing.isReverse() ? existing.withDirection(false) : existing);
                 return HandlerResponse.ok(report(snapshot, image(), Map.of(), awaitTestMessage(testQueue)));
             }
-            List<String> brokers = brokerAddresses(request, sourceApi);
-            if (brokers.stream()
-                    .anyMatch(each -> each.indexOf('_', each.lastIndexOf('@')) >= 0 || each.contains("?"))) {
+            List<String> brokers = brokerAddresses(request, api);
+            if (brokers.stream().anyMatch(uri -> uri.indexOf('_', uri.lastIndexOf('@')) >= 0 || uri.contains("?"))) {
                 // Releases without this flag fail on an underscore in a host name, and misparse a query string.
                 resources.requireFeature(Feature.DISK_RECOVERY);
             }
@@ -218,8 +217,8 @@ public final class MigrationResource {
             Map<JsonNode, String> errors = plan(extractDeferred(snapshot.definitions, deferred))
                     .apply(request.author())
                     .omissionReasons();
-            QueueName testQueue = sendTestMessage(sourceApi, snapshot);
-            saveMigration(
+            QueueName testQueue = sendTestMessage(api, snapshot);
+            save(
                     request,
                     new Migration(
                             source(request), brokers, false, List.of(), clock.currentTimeMillis(), deferred, null));
@@ -233,15 +232,15 @@ public final class MigrationResource {
      * Whether the migration's author is still an administrator. If not, its links have stopped, and starting it again
      * takes it over.
      */
-    static boolean isAuthorAdministrator(Migration migration, DefinitionsImage image) {
+    static boolean isAuthorAdmin(Migration migration, DefinitionsImage image) {
         Creator author = migration.author();
         return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);
     }
 
     /** Returns the AMQP addresses given in the request, or else those that the source cluster lists. */
-    private static List<String> brokerAddresses(ControlRequest request, SourceClusterApi sourceApi)
+    private static List<String> brokerAddresses(ControlRequest request, SourceClusterApi api)
             throws MigrationException {
-        List<String> requestedAddresses = new ArrayList<>();
+        List<String> addresses = new ArrayList<>();
         for (JsonNode element : request.json().path("amqp")) {
             try {
                 BrokerAddress address = BrokerAddress.parse(element.asString(""));
@@ -249,12 +248,12 @@ public final class MigrationResource {
                     throw ControlApiException.badRequest(
                             "an address in --amqp needs a host, and must not name a vhost: amqp://user:password@host");
                 }
-                requestedAddresses.add(address.uri());
+                addresses.add(address.uri());
             } catch (InvalidAddressException e) {
                 throw ControlApiException.badRequest("an address in --amqp " + e.getMessage());
             }
         }
-        return requestedAddresses.isEmpty() ? sourceApi.amqpAddresses() : requestedAddresses;
+        return addresses.isEmpty() ? api.amqpAddresses() : addresses;
     }
 
     /**
@@ -279,14 +278,13 @@ public final class MigrationResource {
      * Publishes a test message at the source for a link to transfer, because a link's status alone proves little.
      * Called before the migration is stored, so that a failure leaves none in progress.
      */
-    private static QueueName sendTestMessage(SourceClusterApi sourceApi, SourceSnapshot snapshot)
-            throws MigrationException {
+    private static QueueName sendTestMessage(SourceClusterApi api, SourceSnapshot snapshot) throws MigrationException {
         String vhost = snapshot.definitions.path("vhosts").path(0).path("name").asString("");
-        sourceApi.send(
+        api.send(
                 "PUT",
                 SourceClusterApi.path("queues", vhost, MigrationPlanner.TEST_QUEUE),
-                Map.of("durable", true, "arguments", TEST_QUEUE_ARGUMENTS));
-        sourceApi.send(
+                Map.of("durable", true, "arguments", TEST_QUEUE_ARGS));
+        api.send(
                 "POST",
                 SourceClusterApi.path("exchanges", vhost, "amq.default", "publish"),
                 Map.of(
@@ -305,7 +303,7 @@ public final class MigrationResource {
         long startNanos = clock.nanoTime();
         try {
             resources.submit(new DefinitionChange.DeclareQueue(
-                    new QueueDefinition(queue, true, false, false, TEST_QUEUE_ARGUMENTS), null));
+                    new QueueDefinition(queue, true, false, false, TEST_QUEUE_ARGS), null));
             while (clock.nanoTime() - startNanos < TEST_TIMEOUT_NANOS) {
                 if (Await.result(resources.vhost(queue.vhost()).declareQueuePassive(queue.value(), ""))
                                 .counts()
@@ -314,7 +312,7 @@ public final class MigrationResource {
                     return "a test message has come through in "
                             + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + " ms";
                 }
-                Pause.sleepMillis(TEST_POLL_INTERVAL_MILLIS);
+                Pause.sleepMillis(TEST_POLL_MILLIS);
             }
             return "no test message has come through yet: see 'leveretctl migrate status'";
         } catch (InterruptedException e) {
@@ -334,12 +332,12 @@ public final class MigrationResource {
         } catch (IllegalArgumentException e) {
             throw ControlApiException.badRequest("invalid pattern of queue names: " + e.getMessage());
         }
-        saveMigration(request, migration.draining(pattern));
+        save(request, migration.withDraining(pattern));
         return HandlerResponse.noContent();
     }
 
     private HandlerResponse reverse(ControlRequest request) {
-        saveMigration(request, requireMigration().withDirection(true));
+        save(request, requireMigration().withDirection(true));
         return HandlerResponse.noContent();
     }
 
@@ -350,14 +348,14 @@ public final class MigrationResource {
             String warning = Objects.requireNonNullElse(
                     MigrationDrainCheck.blockingReason(view, false),
                     "--force has skipped the proof that nothing is left");
-            return completeMigration(request, migration, view, warning);
+            return complete(request, migration, view, warning);
         }
         return drainCheck.finishIfEmpty(
-                migration, request.flag("ignore-clients"), view -> completeMigration(request, migration, view, null));
+                migration, request.flag("ignore-clients"), view -> complete(request, migration, view, null));
     }
 
     /** @param warning describes what may remain in the old cluster; null if it is verified to be empty */
-    private HandlerResponse completeMigration(
+    private HandlerResponse complete(
             ControlRequest request, Migration migration, MigrationView view, @Nullable String warning) {
         JsonNode file = Json.MAPPER.valueToTree(
                 Map.of(PARAMETERS, migration.isReverse() ? List.of() : deferredParameters(migration, view)));
@@ -366,8 +364,8 @@ public final class MigrationResource {
         List<MigrationFinding> findings = new ArrayList<>(
                 report(SourceSnapshot.ofFile(file), image(), errors, null).findings());
         view.faults()
-                .forEach(each ->
-                        findings.add(new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, each)));
+                .forEach(error -> findings.add(
+                        new MigrationFinding("definitions", null, "", MigrationFinding.IMPOSSIBLE, error)));
         return HandlerResponse.ok(new MigrationReport(findings, null, null, null, null, warning == null, warning));
     }
 
@@ -385,8 +383,8 @@ public final class MigrationResource {
             }
         }
         Map<String, Map<String, Object>> latest = new LinkedHashMap<>();
-        parameters.forEach(
-                each -> latest.put(each.get("component") + "\0" + each.get("vhost") + '\0' + each.get("name"), each));
+        parameters.forEach(param ->
+                latest.put(param.get("component") + "\0" + param.get("vhost") + '\0' + param.get("name"), param));
         return latest.values();
     }
 }

@@ -101,14 +101,14 @@ final class MigrationStatus {
         String error = null;
         MigrationBacklog backlog = new MigrationBacklog(List.of(), List.of());
         try {
-            SourceClusterApi remoteApi = new SourceClusterApi(migration.source());
-            displayAddress = remoteApi.baseUrl();
+            SourceClusterApi api = new SourceClusterApi(migration.source());
+            displayAddress = api.baseUrl();
             backlog = migration.isReverse()
                     ? LocalBacklogScanner.scan(resources.cluster())
-                    : new RemoteBacklogScanner(migration, remoteApi, bridges().connections(), isFinalCheck)
+                    : new RemoteBacklogScanner(migration, api, bridges().connections(), isFinalCheck)
                             .scan(() -> resources
                                     .cluster()
-                                    .collectFromAllNodes(endpoints(), "/node/migration/connections", Endpoint.class));
+                                    .collectAll(endpoints(), "/node/migration/connections", Endpoint.class));
         } catch (MigrationException e) {
             error = e.getMessage();
         }
@@ -120,7 +120,7 @@ final class MigrationStatus {
                 error,
                 rows(migration, backlog.queues(), error),
                 backlog.clients(),
-                resources.cluster().collectFromAllNodes(syncErrors(), "/node/migration/faults", String.class));
+                resources.cluster().collectAll(syncErrors(), "/node/migration/faults", String.class));
     }
 
     /** Returns one row for each queue that has a bridge or exists in the cluster being migrated from. */
@@ -129,7 +129,7 @@ final class MigrationStatus {
         Map<List<String>, MovingQueue> links = new HashMap<>();
         resources
                 .cluster()
-                .collectFromAllNodes(localLinks(), "/node/migration", MovingQueue.class)
+                .collectAll(localLinks(), "/node/migration", MovingQueue.class)
                 .forEach(queue -> links.put(List.of(queue.vhost(), queue.name()), queue));
         for (Plans.Failure failure :
                 Plans.of(image, List.of(new MigrationPlanner())).failures()) {
@@ -142,8 +142,8 @@ final class MigrationStatus {
         for (QueueBacklog backlog : backlogs) {
             MovingQueue link = links.remove(List.of(backlog.vhost(), backlog.name()));
             // This cluster's own counts include unacknowledged messages.
-            long unackedCount = link == null || migration.isReverse() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
-            rows.add(withBacklog(link == null ? rowWithoutLink(image, backlog) : link, backlog, unackedCount));
+            long unacked = link == null || migration.isReverse() ? 0 : Objects.requireNonNullElse(link.left(), 0L);
+            rows.add(withBacklog(link == null ? rowWithoutLink(image, backlog) : link, backlog, unacked));
         }
         links.values().forEach(queue -> rows.add(withBacklog(queue, absentQueueBacklog(queue, error), 0)));
         rows.sort(Comparator.comparing(MovingQueue::vhost).thenComparing(MovingQueue::name));
@@ -167,8 +167,8 @@ final class MigrationStatus {
         return new MovingQueue(vhost, name, null, null, null, 0, state, reason);
     }
 
-    private static MovingQueue withBacklog(MovingQueue link, QueueBacklog backlog, long unackedCount) {
-        Long messages = backlog.messages() == null ? null : Long.valueOf(backlog.messages() + unackedCount);
+    private static MovingQueue withBacklog(MovingQueue link, QueueBacklog backlog, long unacked) {
+        Long messages = backlog.messages() == null ? null : Long.valueOf(backlog.messages() + unacked);
         Long perSecond = null;
         Long secondsLeft = null;
         if (messages != null && backlog.perSecond() < 0) {

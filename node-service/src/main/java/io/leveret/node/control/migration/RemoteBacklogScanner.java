@@ -42,7 +42,7 @@ final class RemoteBacklogScanner {
     private static final String NAME = "name";
 
     private final Migration migration;
-    private final SourceClusterApi remoteApi;
+    private final SourceClusterApi api;
     private final RemoteConnections connections;
     private final boolean isFinalCheck;
 
@@ -50,9 +50,9 @@ final class RemoteBacklogScanner {
      * @param isFinalCheck whether the bridges are closed, so that every consumer is a client and lengths must be exact
      */
     RemoteBacklogScanner(
-            Migration migration, SourceClusterApi remoteApi, RemoteConnections connections, boolean isFinalCheck) {
+            Migration migration, SourceClusterApi api, RemoteConnections connections, boolean isFinalCheck) {
         this.migration = migration;
-        this.remoteApi = remoteApi;
+        this.api = api;
         this.connections = connections;
         this.isFinalCheck = isFinalCheck;
     }
@@ -61,58 +61,55 @@ final class RemoteBacklogScanner {
     MigrationBacklog scan(Supplier<List<Endpoint>> bridgeEndpoints) throws MigrationException {
         // List clients first, so that the last messages of a client that disconnects meanwhile are counted.
         List<Endpoint> before = bridgeEndpoints.get();
-        JsonNode listedConnections = remoteApi.get(CONNECTIONS_PATH);
-        List<RemainingClient> clients = clients(listedConnections, before, bridgeEndpoints.get());
+        JsonNode listed = api.get(CONNECTIONS_PATH);
+        List<RemainingClient> clients = clients(listed, before, bridgeEndpoints.get());
         List<QueueBacklog> queues = delayedBacklogs();
-        Map<String, List<JsonNode>> byVhost = remoteApi.get(QUEUES_PATH).values().stream()
-                .filter(element -> !element.path("exclusive").asBoolean(false))
-                .filter(element -> !stringField(element, NAME).equals(MigrationPlanner.TEST_QUEUE))
-                .collect(Collectors.groupingBy(
-                        element -> stringField(element, VHOST), TreeMap::new, Collectors.toList()));
+        Map<String, List<JsonNode>> byVhost = api.get(QUEUES_PATH).values().stream()
+                .filter(queue -> !queue.path("exclusive").asBoolean(false))
+                .filter(queue -> !text(queue, NAME).equals(MigrationPlanner.TEST_QUEUE))
+                .collect(Collectors.groupingBy(queue -> text(queue, VHOST), TreeMap::new, Collectors.toList()));
         byVhost.forEach((vhost, vhostQueues) -> queues.addAll(queryBacklogs(vhost, vhostQueues, !clients.isEmpty())));
         return new MigrationBacklog(queues, clients);
     }
 
-    private static String stringField(JsonNode object, String field) {
+    private static String text(JsonNode object, String field) {
         return object.path(field).asString("");
     }
 
     private List<QueueBacklog> queryBacklogs(String vhost, List<JsonNode> queues, boolean hasClients) {
 
-        try (RemoteQueueInspector remoteQueues = RemoteQueueInspector.open(
+        try (RemoteQueueInspector inspector = RemoteQueueInspector.open(
                 connections,
                 MigrationPlanner.addresses(migration, new VhostName(vhost)),
                 MigrationLink.CONNECTION_NAME)) {
-            Map<String, QueueLength> lengths = remoteQueues.lengths(queues.stream()
-                    .filter(element -> !isDown(element))
-                    .map(element -> stringField(element, NAME))
+            Map<String, QueueLength> lengths = inspector.lengths(queues.stream()
+                    .filter(queue -> !isDown(queue))
+                    .map(queue -> text(queue, NAME))
                     .toList());
             List<QueueBacklog> backlogs = new ArrayList<>();
-            for (JsonNode element : queues) {
-                QueueLength length =
-                        lengths.getOrDefault(stringField(element, NAME), QueueLength.unknown("its node is down"));
+            for (JsonNode queue : queues) {
+                QueueLength length = lengths.getOrDefault(text(queue, NAME), QueueLength.unknown("its node is down"));
                 backlogs.add(
                         isFinalCheck
-                                ? verifiedBacklog(remoteQueues, element, length, hasClients)
-                                : toBacklog(element, length));
+                                ? verifiedBacklog(inspector, queue, length, hasClients)
+                                : toBacklog(queue, length));
             }
             return backlogs;
         } catch (BridgeException | IllegalArgumentException e) {
             return queues.stream()
-                    .map(element -> QueueBacklog.unknown(vhost, stringField(element, NAME), e.getMessage()))
+                    .map(queue -> QueueBacklog.unknown(vhost, text(queue, NAME), e.getMessage()))
                     .toList();
         }
     }
 
     /** Down queues are skipped, because RabbitMQ would take a minute to reject the query for each. */
     private static boolean isDown(JsonNode queue) {
-        return stringField(queue, "state").equals("down");
+        return text(queue, "state").equals("down");
     }
 
     private static QueueBacklog toBacklog(JsonNode queue, QueueLength length) {
         double rate = queue.path("messages_details").path("rate").asDouble(0);
-        return new QueueBacklog(
-                stringField(queue, VHOST), stringField(queue, NAME), length.ready(), rate, length.error());
+        return new QueueBacklog(text(queue, VHOST), text(queue, NAME), length.ready(), rate, length.error());
     }
 
     /**
@@ -120,7 +117,7 @@ final class RemoteBacklogScanner {
      * auto-delete queue keeps its consumer.
      */
     private static QueueBacklog verifiedBacklog(
-            RemoteQueueInspector remoteQueues, JsonNode queue, QueueLength length, boolean hasClients) {
+            RemoteQueueInspector inspector, JsonNode queue, QueueLength length, boolean hasClients) {
         if (!Objects.equals(length.ready(), 0L)) {
             return toBacklog(queue, length);
         } else if (length.consumers() > (queue.path("auto_delete").asBoolean(false) ? 1 : 0)
@@ -129,25 +126,21 @@ final class RemoteBacklogScanner {
         }
         return toBacklog(
                 queue,
-                QueueType.QUORUM.hasKeyword(stringField(queue, "type"))
-                        ? remoteQueues.confirmEmpty(stringField(queue, NAME))
-                        : length);
+                QueueType.QUORUM.hasKeyword(text(queue, "type")) ? inspector.confirmEmpty(text(queue, NAME)) : length);
     }
 
     /** Counts the messages held by delayed message exchanges, which are not in any queue yet. */
     private List<QueueBacklog> delayedBacklogs() throws MigrationException {
         List<QueueBacklog> backlogs = new ArrayList<>();
-        for (JsonNode element : remoteApi.get(EXCHANGES_PATH)) {
-            if (stringField(element, "type").equals("x-delayed-message")) {
-                String name = QueueKind.DELAY_PREFIX + stringField(element, NAME);
-                JsonNode count = element.path("messages_delayed");
+        for (JsonNode exchange : api.get(EXCHANGES_PATH)) {
+            if (text(exchange, "type").equals("x-delayed-message")) {
+                String name = QueueKind.DELAY_PREFIX + text(exchange, NAME);
+                JsonNode count = exchange.path("messages_delayed");
                 backlogs.add(
                         count.isNumber()
-                                ? new QueueBacklog(stringField(element, VHOST), name, count.asLong(), 0, null)
+                                ? new QueueBacklog(text(exchange, VHOST), name, count.asLong(), 0, null)
                                 : QueueBacklog.unknown(
-                                        stringField(element, VHOST),
-                                        name,
-                                        "the exchange does not report messages_delayed"));
+                                        text(exchange, VHOST), name, "the exchange does not report messages_delayed"));
             }
         }
         return backlogs;
@@ -161,54 +154,53 @@ final class RemoteBacklogScanner {
      * @param before the bridges' connections just before the list was fetched; {@code after} is the same just
      *     afterwards
      */
-    static List<RemainingClient> clients(JsonNode listedConnections, List<Endpoint> before, List<Endpoint> after) {
-        List<JsonNode> remaining = new ArrayList<>(listedConnections.values());
+    static List<RemainingClient> clients(JsonNode listed, List<Endpoint> before, List<Endpoint> after) {
+        List<JsonNode> remaining = new ArrayList<>(listed.values());
         Set<Endpoint> bridgeEndpoints = new HashSet<>(before);
         bridgeEndpoints.addAll(after);
         boolean isMatchedByPort = false;
         for (Endpoint endpoint : bridgeEndpoints) {
-            isMatchedByPort |= removeOne(
-                    remaining, endpoint, connection -> peerAddress(connection).endsWith(":" + endpoint.port()));
+            isMatchedByPort |=
+                    removeOne(remaining, endpoint, conn -> peerAddress(conn).endsWith(":" + endpoint.port()));
         }
         if (!isMatchedByPort) {
             before.stream()
                     .filter(after::contains)
-                    .forEach(endpoint ->
-                            removeOne(remaining, endpoint, connection -> mayBelongToBridge(connection, endpoint)));
+                    .forEach(endpoint -> removeOne(remaining, endpoint, conn -> mayBelongToBridge(conn, endpoint)));
         }
         return remaining.stream().map(RemoteBacklogScanner::toClient).toList();
     }
 
-    private static boolean removeOne(List<JsonNode> connections, Endpoint bridgeEndpoint, Predicate<JsonNode> matcher) {
+    private static boolean removeOne(List<JsonNode> connections, Endpoint endpoint, Predicate<JsonNode> matcher) {
         return connections.stream()
-                .filter(element -> stringField(element, VHOST).equals(bridgeEndpoint.vhost()) && matcher.test(element))
+                .filter(connection -> text(connection, VHOST).equals(endpoint.vhost()) && matcher.test(connection))
                 .findFirst()
                 .map(connections::remove)
                 .orElse(false);
     }
 
-    private static boolean mayBelongToBridge(JsonNode connection, Endpoint bridgeEndpoint) {
+    private static boolean mayBelongToBridge(JsonNode connection, Endpoint endpoint) {
         JsonNode properties = connection.path("client_properties");
         return properties.isEmpty()
-                ? stringField(connection, "user").equals(bridgeEndpoint.user())
-                : stringField(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
+                ? text(connection, "user").equals(endpoint.user())
+                : text(properties, "connection_name").startsWith(MigrationLink.CONNECTION_NAME);
     }
 
     /** Returns the client's address, falling back to the connection name, {@code client:port -> broker:port}. */
     private static String peerAddress(JsonNode connection) {
         return connection.path("peer_port").isNumber()
-                ? stringField(connection, "peer_host") + ":" + stringField(connection, "peer_port")
-                : stringField(connection, NAME).replaceFirst(" -> .*", "");
+                ? text(connection, "peer_host") + ":" + text(connection, "peer_port")
+                : text(connection, NAME).replaceFirst(" -> .*", "");
     }
 
     private static RemainingClient toClient(JsonNode connection) {
         JsonNode properties = connection.path("client_properties");
-        String name = stringField(properties, "connection_name");
+        String name = text(properties, "connection_name");
         return new RemainingClient(
-                name.isEmpty() ? stringField(properties, "product") : name,
+                name.isEmpty() ? text(properties, "product") : name,
                 peerAddress(connection),
-                stringField(connection, "user"),
-                stringField(connection, VHOST),
-                stringField(connection, "protocol"));
+                text(connection, "user"),
+                text(connection, VHOST),
+                text(connection, "protocol"));
     }
 }

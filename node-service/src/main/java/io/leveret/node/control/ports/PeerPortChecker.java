@@ -42,10 +42,10 @@ record PeerPortChecker(
      * @param hasTls null if unknown
      * @param state the state of the peer's process; empty if unknown
      */
-    private record ControlApiResult(String error, @Nullable Boolean hasTls, String state) {}
+    private record ApiResult(String error, @Nullable Boolean hasTls, String state) {}
 
     /** Probes all ports in parallel. Completes within a few seconds. */
-    CompletableFuture<List<UnreachablePorts>> check(PeerControlClient controlClient) {
+    CompletableFuture<List<UnreachablePorts>> check(PeerControlClient client) {
         Map<Port, CompletableFuture<PortProbe>> probes = new LinkedHashMap<>();
         for (Port port : List.of(
                 new Port("link", peer.linkPort()),
@@ -60,40 +60,39 @@ record PeerPortChecker(
                     PortProbe.start(peer.host(), port.port(), handshake)
                             .completeOnTimeout(PortProbe.TIMED_OUT, TIMEOUT_SECONDS, TimeUnit.SECONDS));
         }
-        CompletableFuture<ControlApiResult> reply = CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> controlClient.request(address, "GET", "/node/process", new byte[0]))
+        CompletableFuture<ApiResult> reply = CompletableFuture.completedFuture(peer.control())
+                .thenCompose(address -> client.request(address, "GET", "/node/process", new byte[0]))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(PeerPortChecker::parseResponse)
                 .exceptionally(PeerPortChecker::failedResult);
         return CompletableFuture.allOf(probes.values().toArray(CompletableFuture<?>[]::new))
-                .thenCombine(reply, (ignored, controlResult) -> groupByReason(probes, controlResult));
+                .thenCombine(reply, (ignored, result) -> groupByReason(probes, result));
     }
 
     private static boolean usesMutualTls(Port port) {
         return port.protocol().equals("link") || port.protocol().equals("Raft");
     }
 
-    private static ControlApiResult parseResponse(PeerControlResponse response) {
+    private static ApiResult parseResponse(PeerControlResponse response) {
         if (response.status() == HttpServletResponse.SC_OK) {
-            return new ControlApiResult(
+            return new ApiResult(
                     "",
                     response.isTls(),
                     Json.parse(response.body()).path("state").asString(""));
         } else if (response.status() != HttpServletResponse.SC_UNAUTHORIZED) {
-            return new ControlApiResult("it returned HTTP " + response.status(), null, "");
+            return new ApiResult("it returned HTTP " + response.status(), null, "");
         }
-        boolean hasClockSkew = new String(response.body(), StandardCharsets.UTF_8).contains("clocks");
-        return new ControlApiResult(
-                hasClockSkew ? "the clocks differ by more than a minute" : "the cluster secrets differ", null, "");
+        boolean isSkewed = new String(response.body(), StandardCharsets.UTF_8).contains("clocks");
+        return new ApiResult(
+                isSkewed ? "the clocks differ by more than a minute" : "the cluster secrets differ", null, "");
     }
 
-    private static ControlApiResult failedResult(Throwable failure) {
+    private static ApiResult failedResult(Throwable failure) {
         boolean isTimeout = Causes.unwrap(failure) instanceof TimeoutException;
-        return new ControlApiResult(isTimeout ? "the request timed out" : Causes.describe(failure), null, "");
+        return new ApiResult(isTimeout ? "the request timed out" : Causes.describe(failure), null, "");
     }
 
-    private List<UnreachablePorts> groupByReason(
-            Map<Port, CompletableFuture<PortProbe>> probes, ControlApiResult apiResult) {
+    private List<UnreachablePorts> groupByReason(Map<Port, CompletableFuture<PortProbe>> probes, ApiResult apiResult) {
         Map<String, List<Port>> ports = new LinkedHashMap<>();
         probes.forEach(
                 (port, probe) -> ports.computeIfAbsent(reason(port, probe.join(), apiResult), key -> new ArrayList<>())
@@ -110,7 +109,7 @@ record PeerPortChecker(
     }
 
     /** Returns why the port is unusable, or an empty string if it works. */
-    private String reason(Port port, PortProbe probe, ControlApiResult apiResult) {
+    private String reason(Port port, PortProbe probe, ApiResult apiResult) {
         return switch (probe.kind()) {
             case FAILED -> probe.reason();
             case REFUSED ->

@@ -28,13 +28,13 @@ public final class PortCheck {
     private static final long PEER_TIMEOUT_SECONDS = 6;
 
     private final NodeControl node;
-    private final PeerControlClient controlClient;
+    private final PeerControlClient client;
     private final ControlTls tls;
     private Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> checks = Map.of();
 
-    public PortCheck(NodeControl node, PeerControlClient controlClient, ControlTls tls) {
+    public PortCheck(NodeControl node, PeerControlClient client, ControlTls tls) {
         this.node = node;
-        this.controlClient = controlClient;
+        this.client = client;
         this.tls = tls;
     }
 
@@ -82,7 +82,7 @@ public final class PortCheck {
         Map<PeerPortChecker, CompletableFuture<List<UnreachablePorts>>> newChecks = new LinkedHashMap<>();
         for (PeerPortChecker checker : peers) {
             CompletableFuture<List<UnreachablePorts>> previous = checks.get(checker);
-            newChecks.put(checker, previous == null || previous.isDone() ? checker.check(controlClient) : previous);
+            newChecks.put(checker, previous == null || previous.isDone() ? checker.check(client) : previous);
         }
         checks = newChecks;
         return List.copyOf(newChecks.values());
@@ -105,7 +105,7 @@ public final class PortCheck {
     /** Fetches a peer's own results. Empty if the request fails, as it does for releases before 1.1.0. */
     private CompletableFuture<List<UnreachablePorts>> fetchResults(MemberAddress peer) {
         return CompletableFuture.completedFuture(peer.control())
-                .thenCompose(address -> controlClient.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))
+                .thenCompose(address -> client.request(address, "GET", "/" + LOCAL_CHECK_PATH, new byte[0]))
                 .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> response.status() == HttpServletResponse.SC_OK
                         ? List.of(Json.convert(Json.parse(response.body()), UnreachablePorts[].class))

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 final class PortStatusDebouncer {
     private final Consumer<String> warningLog;
     private final Consumer<String> recoveryLog;
-    private final Map<String, List<UnreachablePorts>> lastResults = new HashMap<>();
-    private final Map<String, List<UnreachablePorts>> loggedResults = new HashMap<>();
+    private final Map<String, List<UnreachablePorts>> latest = new HashMap<>();
+    private final Map<String, List<UnreachablePorts>> logged = new HashMap<>();
 
     PortStatusDebouncer(Consumer<String> warningLog, Consumer<String> recoveryLog) {
         this.warningLog = warningLog;
@@ -23,14 +23,13 @@ final class PortStatusDebouncer {
     }
 
     void onCheckResult(List<String> peers, List<UnreachablePorts> failures) {
-        lastResults.keySet().retainAll(peers);
-        loggedResults.keySet().retainAll(peers);
+        latest.keySet().retainAll(peers);
+        logged.keySet().retainAll(peers);
         for (String peer : peers) {
             List<UnreachablePorts> current =
                     failures.stream().filter(ports -> ports.to().equals(peer)).toList();
-            if (current.equals(lastResults.put(peer, current))
-                    && !current.equals(loggedResults.getOrDefault(peer, List.of()))) {
-                loggedResults.put(peer, current);
+            if (current.equals(latest.put(peer, current)) && !current.equals(logged.getOrDefault(peer, List.of()))) {
+                logged.put(peer, current);
                 current.forEach(ports -> warningLog.accept(ports.describe()));
                 if (current.isEmpty()) {
                     recoveryLog.accept("all inter-node ports of " + peer + " are reachable again");
@@ -41,7 +40,7 @@ final class PortStatusDebouncer {
 
     /** Whether all ports work, and recovery has been logged for every earlier failure. */
     boolean isHealthy() {
-        return lastResults.values().stream().allMatch(List::isEmpty)
-                && loggedResults.values().stream().allMatch(List::isEmpty);
+        return latest.values().stream().allMatch(List::isEmpty)
+                && logged.values().stream().allMatch(List::isEmpty);
     }
 }

@@ -74,7 +74,7 @@ record AuditedRoute(String topic, String verb, String kind, String name, String 
 
     List<String> statePath(ControlRequest request) {
         return Stream.of(state.split("/"))
-                .map(each -> expand(each, request, ""))
+                .map(segment -> expand(segment, request, ""))
                 .toList();
     }
 

@@ -32,7 +32,7 @@ public final class RequestForwarder {
     /** Returns the member with this name, and rejects the request if it is unknown or down. */
     public NodeName requireLiveNode(String name) {
         NodeName node = image.nodes().keySet().stream()
-                .filter(each -> each.value().equals(name))
+                .filter(member -> member.value().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new ControlApiException(
                         404,
@@ -72,9 +72,9 @@ public final class RequestForwarder {
 
     /** Runs the handler if the given node is the local one. Otherwise forwards the request to that node. */
     public HandlerResponse handleOrForward(
-            NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> localHandler) {
+            NodeName node, ControlRequest request, String path, Supplier<HandlerResponse> handler) {
         if (isSelf(node)) {
-            return localHandler.get();
+            return handler.get();
         }
         HandlerResponse response = cluster.forward(node, request.method(), path, request.body());
         if (response.body() instanceof JsonNode body

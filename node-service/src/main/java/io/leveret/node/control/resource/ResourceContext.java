@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Shared context of all API resources: access to the running broker, and helpers for changing definitions. */
 public final class ResourceContext {
     /** leveretctl matches on this text to detect a running process whose broker is stopped. */
-    public static final String BROKER_STOPPED_REASON = "the broker on this node is stopped";
+    public static final String BROKER_STOPPED = "the broker on this node is stopped";
 
     private final NodeControl node;
     private final PeerControlClient peers;
@@ -61,7 +61,7 @@ public final class ResourceContext {
     public ControlContext context() {
         ControlContext context = node.context();
         if (context == null) {
-            throw ControlApiException.unavailable(BROKER_STOPPED_REASON);
+            throw ControlApiException.unavailable(BROKER_STOPPED);
         }
         return context;
     }
@@ -114,9 +114,8 @@ public final class ResourceContext {
             return new Creator(login.user());
         }
         requireFeature(Feature.EXTERNAL_AUTHORS);
-        List<String> storedScopes =
-                login.hasInternalPermissions() ? List.of() : scopeResolver.apply(permissionsOf(login));
-        return new Creator(login.user(), new Creator.Grant(login.link().toString(), tags, storedScopes));
+        List<String> scopes = login.hasInternalPermissions() ? List.of() : scopeResolver.apply(permissionsOf(login));
+        return new Creator(login.user(), new Creator.Grant(login.link().toString(), tags, scopes));
     }
 
     public ClusterView cluster() {
@@ -177,10 +176,10 @@ public final class ResourceContext {
         if (new FeatureFlags(context().store().cluster()).isEnabled(feature)) {
             return;
         }
-        List<NodeName> outdatedNodes = new FeatureFlags(cluster().image()).nodesLacking(feature);
-        if (!outdatedNodes.isEmpty()) {
+        List<NodeName> outdated = new FeatureFlags(cluster().image()).nodesLacking(feature);
+        if (!outdated.isEmpty()) {
             throw ControlApiException.badRequest("the feature flag " + feature.flag() + " is disabled, because "
-                    + outdatedNodes
+                    + outdated
                     + " have not yet run a release that supports it."
                     + " Upgrade them or remove them with forget_cluster_node; it is then enabled" + " automatically");
         }

@@ -83,9 +83,9 @@ public final class RouteAuditor {
     }
 
     private static String via(ControlRequest request) {
-        String viaHeader = request.headers().getOrDefault(TimelineEntry.VIA_HEADER, "");
-        if (List.of(Author.PAGE, Author.API, Author.NODE).contains(viaHeader)) {
-            return viaHeader;
+        String via = request.headers().getOrDefault(TimelineEntry.VIA_HEADER, "");
+        if (List.of(Author.PAGE, Author.API, Author.NODE).contains(via)) {
+            return via;
         }
         return request.login() == null ? Author.CLI : Author.ADMIN;
     }
@@ -96,7 +96,7 @@ public final class RouteAuditor {
         private final ControlRequest request;
         private final Timeline timeline;
         private final String localNode;
-        private final Timeline.EntryPosition entryPosition;
+        private final Timeline.Position position;
         private final @Nullable JsonNode before;
 
         Recording(AuditedRoute route, ControlRequest request, ControlContext context) {
@@ -104,7 +104,7 @@ public final class RouteAuditor {
             this.request = request;
             this.timeline = context.timeline();
             this.localNode = context.store().localNode().value();
-            this.entryPosition = timeline.nextPosition();
+            this.position = timeline.nextPosition();
             this.before = route.state().equals(AuditedRoute.BODY) ? null : captureState();
         }
 
@@ -156,8 +156,8 @@ public final class RouteAuditor {
             String id = request.headers().getOrDefault(TimelineEntry.ID_HEADER, "");
             return new TimelineEntry(
                     ENTRY_ID_PATTERN.matcher(id).matches() ? id : timeline.newId(),
-                    entryPosition.order(),
-                    entryPosition.timeMillis(),
+                    position.order(),
+                    position.timeMillis(),
                     isChange ? route.topic() : TimelineEntry.OPERATIONS,
                     new Author(request.author(), via(request), localNode),
                     route.action(request, localNode),

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 public final class DiscoveryClient {
     public static final String PATH = "node/process/cluster";
     /** Kept short, so that a frozen node does not delay the responses of the others. */
-    private static final long RESPONSE_TIMEOUT_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
     private final PeerControlClient peers;
 
@@ -51,13 +51,11 @@ public final class DiscoveryClient {
             @Nullable String cluster,
             List<String> members,
             @Nullable List<String> features) {
-        public static DiscoveryJson of(DiscoveryResponse discoveryResponse, List<String> features) {
+        public static DiscoveryJson of(DiscoveryResponse response, List<String> features) {
             return new DiscoveryJson(
-                    discoveryResponse.node().value(),
-                    discoveryResponse.clusterId(),
-                    discoveryResponse.members().stream()
-                            .map(MemberAddress::toString)
-                            .toList(),
+                    response.node().value(),
+                    response.clusterId(),
+                    response.members().stream().map(MemberAddress::toString).toList(),
                     features);
         }
     }
@@ -66,36 +64,35 @@ public final class DiscoveryClient {
      * Sends a discovery request to one node. Completes within a few seconds. The cause of a failure is an
      * {@link IllegalStateException} whose message is meant for operators.
      *
-     * @param controlAddress the node's control address, as host:port
+     * @param peer the node's control address, as host:port
      */
-    public CompletableFuture<DiscoveryResponse> discover(String controlAddress) {
-        return discover(controlAddress, "");
+    public CompletableFuture<DiscoveryResponse> discover(String peer) {
+        return discover(peer, "");
     }
 
     /** Like {@link #discover}, but the node relays the request to the given member of its cluster. */
-    public CompletableFuture<DiscoveryResponse> discoverVia(String controlAddress, NodeName member) {
-        return discover(controlAddress, "?of=" + PercentEncoding.encode(member.value()));
+    public CompletableFuture<DiscoveryResponse> discoverVia(String peer, NodeName member) {
+        return discover(peer, "?of=" + PercentEncoding.encode(member.value()));
     }
 
-    private CompletableFuture<DiscoveryResponse> discover(String controlAddress, String query) {
-        return CompletableFuture.completedFuture(controlAddress)
+    private CompletableFuture<DiscoveryResponse> discover(String peer, String query) {
+        return CompletableFuture.completedFuture(peer)
                 .thenCompose(address -> peers.request(address, "GET", "/" + PATH + query, new byte[0]))
-                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
-                        throw new IllegalStateException(
-                                describeFailure(controlAddress, Causes.unwrap(failure)), failure);
+                        throw new IllegalStateException(describeFailure(peer, Causes.unwrap(failure)), failure);
                     }
-                    return parseResponse(controlAddress, response);
+                    return parseResponse(peer, response);
                 });
     }
 
-    private static String describeFailure(String controlAddress, Throwable cause) {
+    private static String describeFailure(String peer, Throwable cause) {
         if (cause instanceof IllegalArgumentException) {
-            return Values.invalid("address", controlAddress, "host:port");
+            return Values.invalid("address", peer, "host:port");
         }
         return cause instanceof TimeoutException
-                ? Causes.requestFailed(controlAddress, Duration.ofSeconds(RESPONSE_TIMEOUT_SECONDS), cause)
+                ? Causes.requestFailed(peer, Duration.ofSeconds(TIMEOUT_SECONDS), cause)
                 : Causes.describe(cause);
     }
 
@@ -104,14 +101,14 @@ public final class DiscoveryClient {
      * within a few seconds.
      */
     public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
-            String controlAddress, MemberAddress self, String clusterId) {
+            String peer, MemberAddress self, String clusterId) {
         String path = queryPath("standing", self, clusterId);
-        return CompletableFuture.completedFuture(controlAddress)
+        return CompletableFuture.completedFuture(peer)
                 .thenCompose(address -> peers.request(address, "GET", path, new byte[0]))
-                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> Optional.of(response)
-                        .filter(each -> each.status() == HttpServletResponse.SC_OK)
-                        .map(each -> Json.convert(Json.parse(each.body()), MajorityReport.class)))
+                        .filter(reply -> reply.status() == HttpServletResponse.SC_OK)
+                        .map(reply -> Json.convert(Json.parse(reply.body()), MajorityReport.class)))
                 .exceptionally(failure -> Optional.empty());
     }
 
@@ -119,11 +116,11 @@ public final class DiscoveryClient {
      * Fetches a peer's own record of this node, whatever its state. Empty if it does not respond within a few seconds.
      */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
-            String controlAddress, MemberAddress self, String clusterId) {
-        return CompletableFuture.completedFuture(controlAddress)
+            String peer, MemberAddress self, String clusterId) {
+        return CompletableFuture.completedFuture(peer)
                 .thenCompose(
                         address -> peers.request(address, "GET", queryPath("opinion", self, clusterId), new byte[0]))
-                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .thenApply(response -> Optional.of(
                         response.status() == HttpServletResponse.SC_OK
                                 ? Json.convert(Json.parse(response.body()), PeerStartupReport.class)
@@ -132,12 +129,12 @@ public final class DiscoveryClient {
     }
 
     /** Runs sync_queue on the given node. Completes within a few seconds, and never exceptionally. */
-    public CompletableFuture<Boolean> synchronise(String controlAddress, QueueName queue) {
+    public CompletableFuture<Boolean> synchronise(String peer, QueueName queue) {
         String path = PercentEncoding.path("queues", queue.vhost().value(), queue.value(), "actions");
-        return CompletableFuture.completedFuture(controlAddress)
+        return CompletableFuture.completedFuture(peer)
                 .thenCompose(address ->
                         peers.request(address, "POST", path, Json.toBytes(Map.of("action", QueueAction.SYNC))))
-                .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((response, failure) -> failure == null);
     }
 
@@ -146,28 +143,24 @@ public final class DiscoveryClient {
                 + "&control=" + PercentEncoding.encode(self.control());
     }
 
-    private static DiscoveryResponse parseResponse(
-            String controlAddress, PeerControlClient.PeerControlResponse response) {
+    private static DiscoveryResponse parseResponse(String peer, PeerControlClient.PeerControlResponse response) {
         if (response.status() == HttpServletResponse.SC_UNAUTHORIZED) {
-            throw new IllegalStateException(
-                    controlAddress + " refused this node (HTTP 401): the cluster secrets differ, or"
-                            + " the clocks are more than a minute apart");
+            throw new IllegalStateException(peer + " refused this node (HTTP 401): the cluster secrets differ, or"
+                    + " the clocks are more than a minute apart");
         }
         JsonNode json = Json.parse(response.body());
         if (response.status() != HttpServletResponse.SC_OK) {
-            throw new IllegalStateException(controlAddress + " returned HTTP " + response.status() + ": "
+            throw new IllegalStateException(peer + " returned HTTP " + response.status() + ": "
                     + json.path("reason").asString("no reason given"));
         }
-        DiscoveryJson discoveryJson = Json.convert(json, DiscoveryJson.class);
-        List<String> unknownFeatures =
-                Feature.unknownFlags(Objects.requireNonNullElse(discoveryJson.features(), List.of()));
-        if (!unknownFeatures.isEmpty()) {
-            throw new IllegalStateException(
-                    Feature.unsupportedMessage("the cluster of " + discoveryJson.node(), unknownFeatures));
+        DiscoveryJson body = Json.convert(json, DiscoveryJson.class);
+        List<String> unknown = Feature.unknownFlags(Objects.requireNonNullElse(body.features(), List.of()));
+        if (!unknown.isEmpty()) {
+            throw new IllegalStateException(Feature.unsupportedMessage("the cluster of " + body.node(), unknown));
         }
         return new DiscoveryResponse(
-                new NodeName(discoveryJson.node()),
-                discoveryJson.cluster(),
-                discoveryJson.members().stream().map(MemberAddress::parse).toList());
+                new NodeName(body.node()),
+                body.cluster(),
+                body.members().stream().map(MemberAddress::parse).toList());
     }
 }

@@ -31,7 +31,7 @@ public record ListenerCertificates(
 
     /** Whether any certificate expires at or before the given time. */
     public boolean isExpiringBy(Instant time) {
-        return expiryTimes.stream().anyMatch(each -> !each.isAfter(time))
-                || caExpiryTimes.stream().anyMatch(each -> !each.isAfter(time));
+        return expiryTimes.stream().anyMatch(expiry -> !expiry.isAfter(time))
+                || caExpiryTimes.stream().anyMatch(expiry -> !expiry.isAfter(time));
     }
 }

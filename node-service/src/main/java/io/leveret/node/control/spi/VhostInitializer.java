@@ -29,8 +29,7 @@ public record VhostInitializer(@Nullable String queueType, VhostDefaults default
      *
      * @param userExists tests whether a user already exists, in which case only its permissions are added
      */
-    public List<DefinitionChange> initialChanges(
-            VhostName vhost, Predicate<UserName> userExists, Randomness randomness) {
+    public List<DefinitionChange> initialChanges(VhostName vhost, Predicate<UserName> userExists, Randomness random) {
         List<DefinitionChange> changes = new ArrayList<>();
         if (queueType != null) {
             changes.add(new DefinitionChange.SetVhostSettings(vhost, new VhostSettings(false, queueType)));
@@ -44,17 +43,17 @@ public record VhostInitializer(@Nullable String queueType, VhostDefaults default
         for (VhostDefaults.User user : defaults.users(vhost)) {
             UserName name = user.permission().user();
             if (!userExists.test(name)) {
-                changes.add(new DefinitionChange.PutUser(new UserDefinition(
-                        name, hash(user.password(), randomness), PasswordHash.SHA_256, user.tags())));
+                changes.add(new DefinitionChange.PutUser(
+                        new UserDefinition(name, hash(user.password(), random), PasswordHash.SHA_256, user.tags())));
             }
             changes.add(new DefinitionChange.PutPermission(user.permission()));
         }
         return changes;
     }
 
-    private static String hash(@Nullable String password, Randomness randomness) {
+    private static String hash(@Nullable String password, Randomness random) {
         byte[] salt = new byte[SALT_BYTES];
-        randomness.fill(salt);
+        random.fill(salt);
         return password == null ? "" : PasswordHash.of(password, salt);
     }
 }

@@ -47,27 +47,27 @@ final class ClusterEventDetector {
     private record Key(ClusterEvent kind, NodeName node) {}
 
     private static final class Burst {
-        final Event firstEvent;
+        final Event first;
         final long startMillis;
         final Map<QueueName, Effect> queues = new HashMap<>();
         long lastMillis;
 
-        Burst(Event firstEvent, long startMillis) {
-            this.firstEvent = firstEvent;
+        Burst(Event first, long startMillis) {
+            this.first = first;
             this.startMillis = startMillis;
         }
     }
 
     private final NodeName self;
     private final long boot;
-    private final LongUnaryOperator orderAssigner;
+    private final LongUnaryOperator nextOrder;
     private final Map<Key, Burst> bursts = new LinkedHashMap<>();
 
-    /** @param orderAssigner assigns the sort order to an event that starts at the given time */
-    ClusterEventDetector(NodeName self, long boot, LongUnaryOperator orderAssigner) {
+    /** @param nextOrder assigns the sort order to an event that starts at the given time */
+    ClusterEventDetector(NodeName self, long boot, LongUnaryOperator nextOrder) {
         this.self = self;
         this.boot = boot;
-        this.orderAssigner = orderAssigner;
+        this.nextOrder = nextOrder;
     }
 
     /** Whether a command can contribute to an event. Declarations and deletions cannot. */
@@ -92,8 +92,8 @@ final class ClusterEventDetector {
         }
         List<Event> events = new ArrayList<>();
         for (NodeName node : new TreeSet<>(command.delta().nodes())) {
-            ClusterEvent kind = classifyNodeChange(
-                    command.before().node(node), command.after().node(node));
+            ClusterEvent kind =
+                    classify(command.before().node(node), command.after().node(node));
             if (kind != null) {
                 events.add(createEvent(command, kind, node, List.of()));
             }
@@ -121,8 +121,7 @@ final class ClusterEventDetector {
         return localNode != null && localNode.isLive() && localNode.boot() == boot;
     }
 
-    private static @Nullable ClusterEvent classifyNodeChange(
-            @Nullable ClusterNode before, @Nullable ClusterNode after) {
+    private static @Nullable ClusterEvent classify(@Nullable ClusterNode before, @Nullable ClusterNode after) {
         if (after == null) {
             return before == null ? null : ClusterEvent.REMOVED;
         } else if (before == null) {
@@ -155,7 +154,7 @@ final class ClusterEventDetector {
 
     /** Creates an event. Its id includes the store id, because another cluster uses the same indexes. */
     private Event createEvent(AppliedCommand command, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
-        ClusterNode recordedNode = command.after().node(node) == null
+        ClusterNode recorded = command.after().node(node) == null
                 ? command.before().node(node)
                 : command.after().node(node);
         String identity = String.join(
@@ -163,28 +162,27 @@ final class ClusterEventDetector {
                 command.after().generation() + "." + command.after().index(),
                 kind.word(),
                 node.value(),
-                recordedNode == null ? "" : recordedNode.storeId() + "." + recordedNode.boot());
+                recorded == null ? "" : recorded.storeId() + "." + recorded.boot());
         String id = UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
                 .toString();
-        return new Event(id, orderAssigner.applyAsLong(command.timeMillis()), command.timeMillis(), kind, node, queues);
+        return new Event(id, nextOrder.applyAsLong(command.timeMillis()), command.timeMillis(), kind, node, queues);
     }
 
     private void addToBursts(AppliedCommand command, long nowMillis) {
-        Map<Key, Map<QueueName, Effect>> effectsByKey = new LinkedHashMap<>();
+        Map<Key, Map<QueueName, Effect>> effects = new LinkedHashMap<>();
         for (Promotion promotion : command.delta().promotions()) {
             NodeName node = promotion.from() == null ? promotion.to() : promotion.from();
             if (node != null) {
-                effectsByKey
-                        .computeIfAbsent(new Key(eventKindOf(promotion), node), key -> new HashMap<>())
+                effects.computeIfAbsent(new Key(eventKindOf(promotion), node), key -> new HashMap<>())
                         .put(promotion.queue(), effectOf(promotion));
             }
         }
         for (ClusterDelta.PlacementChange change : command.delta().placements()) {
             if (change.before() != null && change.after() != null) {
-                collectMirrorChanges(change.before(), change.after(), effectsByKey);
+                collectMirrorChanges(change.before(), change.after(), effects);
             }
         }
-        effectsByKey.forEach((key, queues) -> {
+        effects.forEach((key, queues) -> {
             if (self.equals(chooseReporter(command.after(), key.node()))) {
                 Burst burst = bursts.computeIfAbsent(
                         key, newKey -> new Burst(createEvent(command, key.kind(), key.node(), List.of()), nowMillis));
@@ -202,18 +200,16 @@ final class ClusterEventDetector {
     }
 
     private static void collectMirrorChanges(
-            QueuePlacement before, QueuePlacement after, Map<Key, Map<QueueName, Effect>> effectsByKey) {
+            QueuePlacement before, QueuePlacement after, Map<Key, Map<QueueName, Effect>> effects) {
         for (Replica replica : after.replicas()) {
             if (replica.isInSync() && !before.isInSync(replica.node()) && !after.isLedBy(replica.node())) {
-                effectsByKey
-                        .computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
+                effects.computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
             // Wait for all abandoned replicas: a former mirror is merged immediately, but the messages may be on the
             // former leader.
             if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
-                effectsByKey
-                        .computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
+                effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);
             }
         }
@@ -245,13 +241,13 @@ final class ClusterEventDetector {
                 bursts.remove(key);
                 burst.queues.keySet().removeIf(queue -> !isLongLived(image, queue));
                 if (!burst.queues.isEmpty()) {
-                    Event firstEvent = burst.firstEvent;
+                    Event first = burst.first;
                     events.add(new Event(
-                            firstEvent.id(),
-                            firstEvent.order(),
-                            firstEvent.timeMillis(),
-                            firstEvent.kind(),
-                            firstEvent.node(),
+                            first.id(),
+                            first.order(),
+                            first.timeMillis(),
+                            first.kind(),
+                            first.node(),
                             QueueSets.summarise(burst.queues)));
                 }
             }

@@ -54,16 +54,16 @@ public final class Timeline implements AutoCloseable {
             Randomness randomness) {}
 
     /** An entry's sort order and time, assigned before its action takes effect. */
-    public record EntryPosition(long order, long timeMillis) {}
+    public record Position(long order, long timeMillis) {}
 
-    private final Dependencies dependencies;
+    private final Dependencies deps;
     private final MetadataStore store;
     private final TimelineLog log = new TimelineLog();
     private final Queue<Runnable> tasks = new ArrayBlockingQueue<>(MAX_QUEUED_TASKS);
     private final String cursorPrefix;
     private final TimelineFile file;
     private final TimelinePeers peers;
-    private final ClusterEventDetector eventDetector;
+    private final ClusterEventDetector detector;
     private final Worker worker;
 
     // Owned by the worker.
@@ -71,13 +71,13 @@ public final class Timeline implements AutoCloseable {
     private long nextSaveMillis;
 
     /** Loads the timeline file. Must be called before the metadata store starts. */
-    public Timeline(Dependencies dependencies, FaultHandler faultHandler) {
-        this.dependencies = dependencies;
-        this.store = dependencies.store();
+    public Timeline(Dependencies deps, FaultHandler faultHandler) {
+        this.deps = deps;
+        this.store = deps.store();
         this.cursorPrefix = newId() + ":";
-        this.file = new TimelineFile(dependencies.file(), log);
-        this.peers = new TimelinePeers(store, dependencies.peers());
-        this.eventDetector = new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder);
+        this.file = new TimelineFile(deps.file(), log);
+        this.peers = new TimelinePeers(store, deps.peers());
+        this.detector = new ClusterEventDetector(store.localNode(), store.boot(), log::nextOrder);
         this.nextPullMillis = nowMillis() + PULL_INTERVAL_MILLIS;
         this.nextSaveMillis = nowMillis();
         file.load();
@@ -85,14 +85,14 @@ public final class Timeline implements AutoCloseable {
         store.addListener(new MetadataObserver());
     }
 
-    public EntryPosition nextPosition() {
-        long time = dependencies.clock().currentTimeMillis();
-        return new EntryPosition(log.nextOrder(time), time);
+    public Position nextPosition() {
+        long time = deps.clock().currentTimeMillis();
+        return new Position(log.nextOrder(time), time);
     }
 
     public String newId() {
         byte[] bytes = new byte[ID_BYTES];
-        dependencies.randomness().fill(bytes);
+        deps.randomness().fill(bytes);
         return UUID.nameUUIDFromBytes(bytes).toString();
     }
 
@@ -101,7 +101,7 @@ public final class Timeline implements AutoCloseable {
         log.add(entry);
         worker.wakeUp();
         try {
-            peers.push(dependencies.clusterId(), List.of(entry)).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            peers.push(deps.clusterId(), List.of(entry)).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a node did not take an entry of the timeline, and will pull it: {}", e.toString());
         } catch (InterruptedException e) {
@@ -111,7 +111,7 @@ public final class Timeline implements AutoCloseable {
 
     /** Records a settings change that this node made automatically. Blocks like {@link #record}. */
     public void recordSettingsChange(Action action) {
-        EntryPosition position = nextPosition();
+        Position position = nextPosition();
         Result result = new Result(Result.DONE, null, null, null);
         record(new TimelineEntry(
                 newId(),
@@ -131,16 +131,16 @@ public final class Timeline implements AutoCloseable {
 
     /** Records an alarm of this node. Never blocks. */
     public void recordAlarm(ClusterEvent kind) {
-        long time = dependencies.clock().currentTimeMillis();
+        long time = deps.clock().currentTimeMillis();
         enqueue(() -> {
-            EntryPosition position = new EntryPosition(log.nextOrder(time), time);
+            Position position = new Position(log.nextOrder(time), time);
             addAndPush(List.of(toEntry(newId(), position, kind, store.localNode(), List.of())));
         });
     }
 
     /** Merges entries received from another node. */
     public void merge(TimelinePage page) {
-        if (page.cluster().equals(dependencies.clusterId()) && !page.entries().isEmpty()) {
+        if (page.cluster().equals(deps.clusterId()) && !page.entries().isEmpty()) {
             page.entries().forEach(log::add);
             worker.wakeUp();
         }
@@ -150,8 +150,7 @@ public final class Timeline implements AutoCloseable {
     public TimelinePage pageAfter(String cursor) {
         String sequence = cursor.startsWith(cursorPrefix) ? cursor.substring(cursorPrefix.length()) : "";
         TimelineLog.Slice slice = log.readAfter(sequence.matches("[0-9]{1,18}") ? Long.parseLong(sequence) : 0);
-        return new TimelinePage(
-                dependencies.clusterId(), slice.entries(), cursorPrefix + slice.last(), slice.hasMore());
+        return new TimelinePage(deps.clusterId(), slice.entries(), cursorPrefix + slice.last(), slice.hasMore());
     }
 
     public List<TimelineEntry> newestFirst() {
@@ -172,28 +171,28 @@ public final class Timeline implements AutoCloseable {
         @Override
         public void onMetadataChanged(ClusterDelta delta, ClusterImage image) {
             if (ClusterEventDetector.isRelevant(delta)) {
-                ClusterEventDetector.AppliedCommand appliedCommand = new ClusterEventDetector.AppliedCommand(
-                        delta, previousImage, image, dependencies.clock().currentTimeMillis());
-                enqueue(() -> processCommand(appliedCommand));
+                ClusterEventDetector.AppliedCommand command = new ClusterEventDetector.AppliedCommand(
+                        delta, previousImage, image, deps.clock().currentTimeMillis());
+                enqueue(() -> processCommand(command));
             }
             previousImage = image;
         }
     }
 
-    private void processCommand(ClusterEventDetector.AppliedCommand appliedCommand) {
-        List<ClusterEventDetector.Event> detectedEvents = eventDetector.onCommand(appliedCommand, nowMillis());
-        recordEvents(detectedEvents);
-        if (!detectedEvents.isEmpty()) {
+    private void processCommand(ClusterEventDetector.AppliedCommand command) {
+        List<ClusterEventDetector.Event> events = detector.onCommand(command, nowMillis());
+        recordEvents(events);
+        if (!events.isEmpty()) {
             // Pull now, because this node or another one may have missed entries while it was down.
             nextPullMillis = nowMillis();
         }
     }
 
-    private void recordEvents(List<ClusterEventDetector.Event> detectedEvents) {
-        addAndPush(detectedEvents.stream()
+    private void recordEvents(List<ClusterEventDetector.Event> events) {
+        addAndPush(events.stream()
                 .map(event -> toEntry(
                         event.id(),
-                        new EntryPosition(event.order(), event.timeMillis()),
+                        new Position(event.order(), event.timeMillis()),
                         event.kind(),
                         event.node(),
                         event.queues()))
@@ -204,12 +203,12 @@ public final class Timeline implements AutoCloseable {
     private void addAndPush(List<TimelineEntry> entries) {
         if (!entries.isEmpty()) {
             entries.forEach(log::add);
-            peers.push(dependencies.clusterId(), entries);
+            peers.push(deps.clusterId(), entries);
         }
     }
 
     private TimelineEntry toEntry(
-            String id, EntryPosition position, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
+            String id, Position position, ClusterEvent kind, NodeName node, List<QueueSet> queues) {
         return new TimelineEntry(
                 id,
                 position.order(),
@@ -229,7 +228,7 @@ public final class Timeline implements AutoCloseable {
         runTasks();
         runIsolated(() -> {
             long now = nowMillis();
-            recordEvents(eventDetector.drainFinishedBursts(store.cluster(), now));
+            recordEvents(detector.drainFinishedBursts(store.cluster(), now));
             if (now >= nextPullMillis) {
                 nextPullMillis = now + PULL_INTERVAL_MILLIS;
                 pull();
@@ -239,7 +238,7 @@ public final class Timeline implements AutoCloseable {
                 nextSaveMillis = file.isFailing() ? now + PULL_INTERVAL_MILLIS : now;
             }
         });
-        return eventDetector.isCollecting()
+        return detector.isCollecting()
                 ? MIN_STEP_DELAY_NANOS
                 : Math.max(MIN_STEP_DELAY_NANOS, TimeUnit.MILLISECONDS.toNanos(nextPullMillis - nowMillis()));
     }
@@ -266,7 +265,7 @@ public final class Timeline implements AutoCloseable {
     }
 
     private long nowMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(dependencies.clock().nanoTime());
+        return TimeUnit.NANOSECONDS.toMillis(deps.clock().nanoTime());
     }
 
     /** Stops the worker, and saves the pending entries. */
@@ -275,7 +274,7 @@ public final class Timeline implements AutoCloseable {
         worker.close();
         runTasks();
         runIsolated(() -> {
-            recordEvents(eventDetector.drainFinishedBursts(store.cluster(), Long.MAX_VALUE));
+            recordEvents(detector.drainFinishedBursts(store.cluster(), Long.MAX_VALUE));
             file.save();
         });
     }

@@ -35,7 +35,7 @@ final class TimelineFile {
 
     private final Path path;
     private final TimelineLog log;
-    private long lastSavedSequence;
+    private long savedSequence;
     private boolean isCorrupt;
     private boolean isFailing;
 
@@ -64,8 +64,8 @@ final class TimelineFile {
         }
         TimelineLog.Slice slice;
         do {
-            slice = log.readAfter(lastSavedSequence);
-            lastSavedSequence = slice.last();
+            slice = log.readAfter(savedSequence);
+            savedSequence = slice.last();
         } while (slice.hasMore());
     }
 
@@ -93,7 +93,7 @@ final class TimelineFile {
     /** Writes the entries that were added to the log since the last call. */
     void save() {
         try {
-            TimelineLog.Slice slice = log.readAfter(lastSavedSequence);
+            TimelineLog.Slice slice = log.readAfter(savedSequence);
             if (slice.entries().isEmpty() && !isCorrupt) {
                 return;
             }
@@ -129,7 +129,7 @@ final class TimelineFile {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND,
                 StandardOpenOption.DSYNC);
-        lastSavedSequence = slice.last();
+        savedSequence = slice.last();
     }
 
     private void rewrite() throws IOException {
@@ -140,7 +140,7 @@ final class TimelineFile {
             buffer.writeBytes(encodeLines(slice.entries()));
         }
         new AtomicFile(path).write(buffer.toByteArray());
-        lastSavedSequence = slice.last();
+        savedSequence = slice.last();
     }
 
     private static byte[] encodeLines(List<TimelineEntry> entries) {

@@ -82,26 +82,26 @@ public final class ClusterView {
          * large.
          */
         public Selection withSamples(ControlRequest request, int objectCount) {
-            Map<Window.Figures, Window> allowedWindows =
+            Map<Window.Figures, Window> allowed =
                     new HashMap<>(withSamples(request).windows());
-            allowedWindows.values().removeIf(window -> (long) objectCount * window.samples() > MAX_LISTED_SAMPLES);
-            return new Selection(vhost, queue, allowedWindows);
+            allowed.values().removeIf(window -> (long) objectCount * window.samples() > MAX_LISTED_SAMPLES);
+            return new Selection(vhost, queue, allowed);
         }
 
         /** Returns this selection with the sample windows requested in the query string. */
         public Selection withSamples(ControlRequest request) {
-            Map<Window.Figures, Window> requestedWindows = new EnumMap<>(Window.Figures.class);
-            for (Window.Figures metricGroup : Window.Figures.values()) {
+            Map<Window.Figures, Window> requested = new EnumMap<>(Window.Figures.class);
+            for (Window.Figures group : Window.Figures.values()) {
                 try {
-                    Window window = Window.in(request.query(), metricGroup);
+                    Window window = Window.in(request.query(), group);
                     if (window != null) {
-                        requestedWindows.put(metricGroup, window);
+                        requested.put(group, window);
                     }
                 } catch (IllegalArgumentException e) {
                     throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
                 }
             }
-            return new Selection(vhost, queue, requestedWindows);
+            return new Selection(vhost, queue, requested);
         }
 
         boolean contains(QueueFault fault) {
@@ -152,24 +152,24 @@ public final class ClusterView {
     /** Builds this node's own report. */
     public CompletableFuture<NodeReport> localReport(Set<Part> parts, Selection selection) {
         if (parts.contains(Part.TOTALS)) {
-            Set<Part> expandedParts = new HashSet<>(parts);
-            expandedParts.remove(Part.TOTALS);
+            Set<Part> expanded = new HashSet<>(parts);
+            expanded.remove(Part.TOTALS);
             // The totals do not need the exchanges, but their rates require regular reads, and this is the only one.
-            expandedParts.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
-            return localReport(expandedParts, selection).thenApply(Totals::summarize);
+            expanded.addAll(Set.of(Part.QUEUES, Part.CONNECTIONS, Part.CHANNELS, Part.EXCHANGES));
+            return localReport(expanded, selection).thenApply(Totals::summarize);
         }
         if (!parts.contains(Part.QUEUES)) {
             return buildReport(parts, List.of(), selection);
         }
         boolean isAll = selection.equals(Selection.ALL);
         QueueReportCache cache = context.statistics().queueReportCache();
-        List<QueueReport> cachedReports = isAll && parts.contains(Part.RECENT) ? cache.get() : null;
+        List<QueueReport> cached = isAll && parts.contains(Part.RECENT) ? cache.get() : null;
         List<QueueFault> faults = faults(selection);
         Collection<QueuePlacement> placements =
-                cachedReports == null ? selection.placementsIn(context.store().cluster()) : List.of();
+                cached == null ? selection.placementsIn(context.store().cluster()) : List.of();
         return buildReport(parts, placements, selection).thenApply(report -> {
-            List<QueueReport> queues = cachedReports == null ? Objects.requireNonNull(report.queues()) : cachedReports;
-            if (isAll && cachedReports == null) {
+            List<QueueReport> queues = cached == null ? Objects.requireNonNull(report.queues()) : cached;
+            if (isAll && cached == null) {
                 cache.update(queues);
             }
             return report.withQueues(parts.contains(Part.BY_VHOST) ? Totals.byVhost(queues) : queues, faults);
@@ -187,17 +187,17 @@ public final class ClusterView {
             Set<Part> parts, Collection<QueuePlacement> queues, Selection selection) {
         ClusterImage image = context.store().cluster();
         NodeName self = context.store().localNode();
-        List<QueueName> localLeaders = queues.stream()
+        List<QueueName> leaders = queues.stream()
                 .filter(placement -> placement.isLedBy(self))
                 .map(QueuePlacement::queue)
                 .toList();
-        Set<String> owners = localLeaders.stream()
+        Set<String> owners = leaders.stream()
                 .map(queue -> image.definitions().owner(queue))
                 .filter(Objects::nonNull)
                 .map(QueueOwner::toString)
                 .collect(Collectors.toSet());
         return context.statistics()
-                .report(parts, localLeaders, owners, selection.queue, selection.windows)
+                .report(parts, leaders, owners, selection.queue, selection.windows)
                 .thenApply(report -> report.withLinks(linkReport()))
                 .toCompletableFuture();
     }
@@ -210,17 +210,17 @@ public final class ClusterView {
     }
 
     private List<QueueFault> faults(Selection selection) {
-        Stream<QueueFault> placementFailures = context.planner().failures().entrySet().stream()
+        Stream<QueueFault> failures = context.planner().failures().entrySet().stream()
                 .map(entry -> new QueueFault(
                         entry.getKey().vhost().value(), entry.getKey().value(), false, false, entry.getValue(), true));
-        return Stream.concat(context.replicas().faults().stream(), placementFailures)
+        return Stream.concat(context.replicas().faults().stream(), failures)
                 .filter(selection::contains)
                 .toList();
     }
 
     /** Collects the reports of all live nodes, omitting those that do not respond. */
     public List<NodeReport> reports(Set<Part> parts, Selection selection) {
-        return collectFromLiveNodes(localReport(parts, selection), node -> fetchReport(node, parts, selection));
+        return gather(localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
     /**
@@ -230,8 +230,7 @@ public final class ClusterView {
      */
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
-        return collectFromLiveNodes(
-                local, node -> query(node, "POST", path, body, response -> Json.MAPPER.readValue(response, type)));
+        return gather(local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
     }
 
     /** Sends a read-only request. Completes with null unless the response has status 200. */
@@ -242,8 +241,7 @@ public final class ClusterView {
                 .<@Nullable T>thenApply(response -> response == null ? null : parser.apply(response));
     }
 
-    private <T> List<T> collectFromLiveNodes(
-            CompletableFuture<T> local, Function<NodeName, CompletableFuture<@Nullable T>> sender) {
+    private <T> List<T> gather(CompletableFuture<T> local, Function<NodeName, CompletableFuture<@Nullable T>> sender) {
         List<CompletableFuture<@Nullable T>> futures = new ArrayList<>();
         futures.add(local.thenApply(response -> response));
         otherLiveNodes().forEach(node -> futures.add(sender.apply(node)));
@@ -315,7 +313,7 @@ public final class ClusterView {
      * Returns the local items, followed by those that the other nodes list at the path. Nodes that time out are
      * omitted.
      */
-    public <T> List<T> collectFromAllNodes(Collection<T> local, String path, Class<T> type) {
+    public <T> List<T> collectAll(Collection<T> local, String path, Class<T> type) {
         List<T> items = new ArrayList<>(local);
         for (JsonNode response : tryGetAll(otherLiveNodes(), path).values()) {
             response.forEach(element -> items.add(Json.convert(element, type)));
@@ -331,14 +329,14 @@ public final class ClusterView {
             futures.add(query(node, "GET", path, new byte[0], Json::parse));
         }
         List<@Nullable JsonNode> responses = awaitResponses(futures, REPORT_TIMEOUT_MILLIS);
-        Map<NodeName, JsonNode> responsesByNode = new LinkedHashMap<>();
+        Map<NodeName, JsonNode> byNode = new LinkedHashMap<>();
         for (int i = 0; i < orderedNodes.size(); i++) {
             JsonNode response = responses.get(i);
             if (response != null) {
-                responsesByNode.put(orderedNodes.get(i), response);
+                byNode.put(orderedNodes.get(i), response);
             }
         }
-        return responsesByNode;
+        return byNode;
     }
 
     /** Returns the given parts, plus {@code RECENT} if the request accepts cached statistics. */

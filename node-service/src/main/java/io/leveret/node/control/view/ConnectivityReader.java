@@ -64,10 +64,9 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         Set<String> responding = reports.stream().map(NodeReport::node).collect(Collectors.toSet());
         probes.keySet().retainAll(responding);
         List<BrokenLink> broken = new ArrayList<>();
-        for (List<BrokenLink> probeResult :
-                ClusterView.awaitResponses(List.copyOf(probes.values()), MAX_PROBE_MILLIS)) {
-            if (probeResult != null) {
-                broken.addAll(probeResult);
+        for (List<BrokenLink> result : ClusterView.awaitResponses(List.copyOf(probes.values()), MAX_PROBE_MILLIS)) {
+            if (result != null) {
+                broken.addAll(result);
             }
         }
         for (NodeReport report : reports) {
@@ -102,13 +101,12 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         String path = UNREACHABLE_PORTS_PATH + "?peers="
                 + PercentEncoding.encode(nodes.stream().map(NodeName::value).collect(Collectors.joining(",")));
         for (NodeName node : nodes) {
-            probes.put(
-                    node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::parseBrokenLinks));
+            probes.put(node.value(), cluster.query(node, "GET", path, new byte[0], ConnectivityReader::parseLinks));
         }
         return probes;
     }
 
-    private static List<BrokenLink> parseBrokenLinks(byte[] response) {
+    private static List<BrokenLink> parseLinks(byte[] response) {
         return Stream.of(Json.MAPPER.readValue(response, UnreachablePorts[].class))
                 .filter(ports -> ports.ports().stream().anyMatch(port -> ESSENTIAL_PROTOCOLS.contains(port.protocol())))
                 .map(ports -> BrokenLink.between(ports.from(), ports.to(), ports.describe()))

@@ -103,12 +103,12 @@ public final class JsonProperties {
     private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<String, @Nullable Object> converted = new LinkedHashMap<>();
-            map.forEach((key, each) -> converted.put(String.valueOf(key), toJsonValue(each)));
+            map.forEach((key, element) -> converted.put(String.valueOf(key), toJsonValue(element)));
             return converted;
         }
         if (value instanceof List<?> list) {
             List<@Nullable Object> converted = new ArrayList<>();
-            list.forEach(each -> converted.add(toJsonValue(each)));
+            list.forEach(element -> converted.add(toJsonValue(element)));
             return converted;
         }
         if (value instanceof Date date) {

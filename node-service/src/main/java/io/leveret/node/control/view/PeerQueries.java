@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record PeerQueries(ControlContext context, PeerControlClient peers) {
     /** Completes with the body of the response, or with null if no route produces status 200. Never fails. */
     CompletableFuture<byte @Nullable []> send(NodeName node, String method, String path, byte[] body) {
-        CompletableFuture<PeerControlResponse> direct = sendDirectly(node, method, path, body);
+        CompletableFuture<PeerControlResponse> direct = sendDirect(node, method, path, body);
         if (node.equals(context.store().localNode()) || context.peerLinks().isConnected(node)) {
             return direct.thenApply(PeerQueries::bodyIfOk)
                     .exceptionallyCompose(failure -> relay(node, method, path, body));
@@ -33,15 +33,14 @@ record PeerQueries(ControlContext context, PeerControlClient peers) {
                 context.store().cluster().otherLiveNodes(context.store().localNode())) {
             if (!relay.equals(target) && context.peerLinks().isConnected(relay)) {
                 result = result.thenCompose(response -> response == null
-                        ? orNull(sendDirectly(relay, method, relayPath, body))
+                        ? orNull(sendDirect(relay, method, relayPath, body))
                         : CompletableFuture.completedFuture(response));
             }
         }
         return result;
     }
 
-    private CompletableFuture<PeerControlResponse> sendDirectly(
-            NodeName node, String method, String path, byte[] body) {
+    private CompletableFuture<PeerControlResponse> sendDirect(NodeName node, String method, String path, byte[] body) {
         return peers.request(context.store().cluster(), node, method, path, body)
                 .toCompletableFuture();
     }

@@ -30,7 +30,7 @@ public final class QueueGroups {
             Flags flags,
             @Nullable String policy,
             @Nullable String operatorPolicy,
-            @Nullable PlacementShape placementShape,
+            @Nullable Shape placementShape,
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
@@ -59,15 +59,14 @@ public final class QueueGroups {
     }
 
     /** A placement with the ids of the queue and its replicas removed, so that equivalent placements are equal. */
-    private record PlacementShape(
-            @Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
-        static PlacementShape of(QueuePlacement placement) {
+    private record Shape(@Nullable NodeName leader, boolean isOpened, boolean isStopped, List<Replica> replicas) {
+        static Shape of(QueuePlacement placement) {
             List<Replica> replicas = new ArrayList<>(placement.replicas().size());
             for (Replica replica : placement.replicas()) {
                 replicas.add(new Replica(
                         replica.node(), 0, 0, replica.isInSync(), replica.isHolder(), replica.isAbandoned()));
             }
-            return new PlacementShape(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
+            return new Shape(placement.leader(), placement.isOpened(), placement.isStopped(), replicas);
         }
     }
 
@@ -84,7 +83,7 @@ public final class QueueGroups {
                         Flags.of(queue),
                         policy.policy(),
                         policy.operatorPolicy(),
-                        placement == null ? null : PlacementShape.of(placement),
+                        placement == null ? null : Shape.of(placement),
                         progress.getOrDefault(queue.name(), Map.of()),
                         views.faults(queue.name()));
                 groups.computeIfAbsent(

@@ -127,7 +127,7 @@ public final class QueueViews {
                 report == null ? null : report.idleSince(),
                 owner(image.definitions().owner(queue.name())),
                 syncedMessageCount(progress),
-                report == null ? null : storageStatus(queue, policy, report),
+                report == null ? null : storage(queue, policy, report),
                 report == null ? null : report.figures(),
                 report == null || report.stats().counts().isEmpty() ? null : report.stats(),
                 consumers,
@@ -210,8 +210,7 @@ public final class QueueViews {
     }
 
     /** Returns the fields of a classic queue's storage status that are meaningful in Leveret. */
-    private static Map<String, Object> storageStatus(
-            QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
+    private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
         Object mode = Objects.requireNonNullElse(
                 PolicyPrecedence.value("queue-mode", queue.arguments(), policy.definition()), "default");
         MessageStats stats = report.stats();
@@ -252,7 +251,7 @@ public final class QueueViews {
                                     case "down" -> LeaderState.BROKEN;
                                     case "syncing" -> LeaderState.SYNCHRONISING;
                                     default ->
-                                        isAnyMirrorIdle(placement, progress)
+                                        hasLaggingMirror(placement, progress)
                                                 ? LeaderState.NOT_SYNCHRONISING
                                                 : LeaderState.SERVING;
                                 }),
@@ -276,7 +275,7 @@ public final class QueueViews {
         return nodeReports.isEmpty() ? reader.read() : reader.fromReports(nodeReports);
     }
 
-    private static boolean isAnyMirrorIdle(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
+    private static boolean hasLaggingMirror(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
         return progress.entrySet().stream()
                 .anyMatch(entry -> !placement.isInSync(entry.getKey())
                         && Objects.requireNonNullElse(entry.getValue().behind(), 0L) > 0);

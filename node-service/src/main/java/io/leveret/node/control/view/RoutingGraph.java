@@ -35,7 +35,7 @@ public final class RoutingGraph {
     private final DefinitionsImage image;
     private final VhostName vhost;
     private final PolicyMatcher policies;
-    private @Nullable Map<Destination, List<Hop>> indirectHopsByTarget;
+    private @Nullable Map<Destination, List<Hop>> indirectHops;
 
     public RoutingGraph(DefinitionsImage image, VhostName vhost, PolicyMatcher policies) {
         this.image = image;
@@ -105,7 +105,7 @@ public final class RoutingGraph {
     List<Hop> outgoing(Destination vertex) {
         if (vertex.equals(DEFAULT_EXCHANGE)) {
             return unboundQueues()
-                    .map(queue -> defaultExchangeHop(queue(queue.name().value())))
+                    .map(queue -> defaultHop(queue(queue.name().value())))
                     .toList();
         }
         if (vertex.kind() == Kind.QUEUE) {
@@ -116,7 +116,7 @@ public final class RoutingGraph {
         return exchange == null
                 ? List.of()
                 : Stream.concat(
-                                alternateExchangeHop(exchange).stream(),
+                                alternateHop(exchange).stream(),
                                 image.bindingsFrom(exchange.name()).stream().map(Hop::of))
                         .toList();
     }
@@ -127,10 +127,10 @@ public final class RoutingGraph {
         Set<BindingDefinition> bindings = isQueue
                 ? image.bindingsTo(new QueueName(vhost, vertex.name()))
                 : image.bindingsTo(new ExchangeName(vhost, vertex.name()));
-        Stream<Hop> bindingHops = isQueue && bindings.isEmpty()
-                ? Stream.of(defaultExchangeHop(vertex))
+        Stream<Hop> hops = isQueue && bindings.isEmpty()
+                ? Stream.of(defaultHop(vertex))
                 : bindings.stream().map(Hop::of);
-        return Stream.concat(bindingHops, indirectHopsByTarget().getOrDefault(vertex, List.of()).stream())
+        return Stream.concat(hops, indirectHops().getOrDefault(vertex, List.of()).stream())
                 .toList();
     }
 
@@ -139,24 +139,24 @@ public final class RoutingGraph {
                 .filter(queue -> image.bindingsTo(queue.name()).isEmpty());
     }
 
-    private static Hop defaultExchangeHop(Destination queue) {
+    private static Hop defaultHop(Destination queue) {
         return new Hop(DEFAULT_EXCHANGE, queue, Reason.BINDING, queue.name(), Map.of());
     }
 
     /** Lazily indexes alternate-exchange and dead-letter hops by target, since the metadata only indexes bindings. */
-    private Map<Destination, List<Hop>> indirectHopsByTarget() {
-        if (indirectHopsByTarget == null) {
-            indirectHopsByTarget = Stream.concat(
-                            image.exchanges(vhost).values().stream().map(this::alternateExchangeHop),
+    private Map<Destination, List<Hop>> indirectHops() {
+        if (indirectHops == null) {
+            indirectHops = Stream.concat(
+                            image.exchanges(vhost).values().stream().map(this::alternateHop),
                             image.queues(vhost).values().stream().map(this::deadLetterHop))
                     .filter(Optional::isPresent)
                     .map(Optional::orElseThrow)
                     .collect(Collectors.groupingBy(Hop::to));
         }
-        return indirectHopsByTarget;
+        return indirectHops;
     }
 
-    private Optional<Hop> alternateExchangeHop(ExchangeDefinition exchange) {
+    private Optional<Hop> alternateHop(ExchangeDefinition exchange) {
         String name = exchange.name().value();
         String alternate = exchange.arguments().get(PolicyKeys.ALTERNATE_EXCHANGE) instanceof String argument
                 ? argument
@@ -172,8 +172,7 @@ public final class RoutingGraph {
             return Optional.empty();
         }
         String key = Objects.requireNonNullElse(target.routingKey(), "");
-        Destination destination =
-                target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
-        return Optional.of(new Hop(queue(queue.name().value()), destination, Reason.DEAD_LETTER, key, Map.of()));
+        Destination to = target.exchange().isEmpty() && !key.isEmpty() ? queue(key) : exchange(target.exchange());
+        return Optional.of(new Hop(queue(queue.name().value()), to, Reason.DEAD_LETTER, key, Map.of()));
     }
 }

@@ -39,7 +39,7 @@ public final class SyncProgress {
                 leaders.add(leader);
             }
         }
-        Map<QueueName, Map<NodeName, MirrorProgress>> progressByQueue = new HashMap<>();
+        Map<QueueName, Map<NodeName, MirrorProgress>> byQueue = new HashMap<>();
         String vhost = selection.vhost() == null
                 ? ""
                 : "?vhost=" + PercentEncoding.encode(selection.vhost().value());
@@ -47,19 +47,18 @@ public final class SyncProgress {
         cluster.tryGetAll(leaders, "/node/mirrors" + vhost)
                 .values()
                 .forEach(response ->
-                        response.forEach(element -> add(progressByQueue, Json.convert(element, QueueProgress.class))));
+                        response.forEach(element -> add(byQueue, Json.convert(element, QueueProgress.class))));
         if (isLocalLeader) {
-            local(cluster, image, selection).forEach(queue -> add(progressByQueue, queue));
+            local(cluster, image, selection).forEach(queue -> add(byQueue, queue));
         }
-        return progressByQueue;
+        return byQueue;
     }
 
-    private static void add(
-            Map<QueueName, Map<NodeName, MirrorProgress>> progressByQueue, @Nullable QueueProgress queue) {
+    private static void add(Map<QueueName, Map<NodeName, MirrorProgress>> byQueue, @Nullable QueueProgress queue) {
         if (queue != null) {
             Map<NodeName, MirrorProgress> mirrors = new HashMap<>();
             queue.mirrors.forEach((node, progress) -> mirrors.put(new NodeName(node), progress));
-            progressByQueue.put(QueueName.of(queue.vhost, queue.queue), mirrors);
+            byQueue.put(QueueName.of(queue.vhost, queue.queue), mirrors);
         }
     }
 
@@ -85,7 +84,7 @@ public final class SyncProgress {
         List<QueueProgress> list = new ArrayList<>();
         pending.forEach((queue, progress) -> {
             Map<String, MirrorProgress> mirrors = new HashMap<>();
-            Await.result(progress).forEach((node, each) -> mirrors.put(node.value(), each));
+            Await.result(progress).forEach((node, mirror) -> mirrors.put(node.value(), mirror));
             list.add(new QueueProgress(queue.vhost().value(), queue.value(), mirrors));
         });
         return list;

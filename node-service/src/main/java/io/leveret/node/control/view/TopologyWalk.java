@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 public final class TopologyWalk {
     private static final int MAX_EDGES = 100;
     private static final int MAX_NEIGHBOURS = 6;
-    private static final int MAX_NEIGHBOURS_OF_SINGLE_ROOT = 30;
+    private static final int MAX_ROOT_NEIGHBOURS = 30;
     private static final int MAX_KEYS = 5;
 
     private final RoutingGraph graph;
@@ -69,8 +69,7 @@ public final class TopologyWalk {
                             Collectors.toList()));
             degrees.put(vertex, candidates.size());
             int capacity = Math.min(
-                    maxEdges - hopsByEdge.size(),
-                    roots.equals(List.of(vertex)) ? MAX_NEIGHBOURS_OF_SINGLE_ROOT : MAX_NEIGHBOURS);
+                    maxEdges - hopsByEdge.size(), roots.equals(List.of(vertex)) ? MAX_ROOT_NEIGHBOURS : MAX_NEIGHBOURS);
             candidates.entrySet().stream().limit(capacity).forEachOrdered(edge -> {
                 hopsByEdge.put(edge.getKey(), edge.getValue());
                 Destination next = farEnd.apply(edge.getKey());
@@ -96,9 +95,9 @@ public final class TopologyWalk {
 
     private int countOmitted(
             Destination vertex, Map<Destination, Integer> degrees, Function<EdgeKey, Destination> nearEnd) {
-        int includedCount = (int)
+        int included = (int)
                 hopsByEdge.keySet().stream().map(nearEnd).filter(vertex::equals).count();
-        return degrees.getOrDefault(vertex, includedCount) - includedCount;
+        return degrees.getOrDefault(vertex, included) - included;
     }
 
     public List<Topology.Edge> edges() {

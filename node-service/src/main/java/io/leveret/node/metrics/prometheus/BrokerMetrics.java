@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 
 /** Collects the metrics of a running broker. All are node-local, so no majority is needed. Thread-safe. */
 public final class BrokerMetrics {
-    private final LocalStatistics localStatistics;
+    private final LocalStatistics localStats;
     private final MetadataStore store;
     private final LocalReplicas replicas;
     private final ConnectionRegistry clients;
@@ -37,7 +37,7 @@ public final class BrokerMetrics {
 
     /** Starts counting. The metadata must be up to date, or replayed log entries would be counted again. */
     public BrokerMetrics(
-            LocalStatistics localStatistics,
+            LocalStatistics localStats,
             MetadataStore store,
             LocalReplicas replicas,
             ConnectionRegistry clients,
@@ -47,13 +47,13 @@ public final class BrokerMetrics {
             ReplicationLinks links) {
         this.standbyMetrics = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
-        this.localStatistics = localStatistics;
+        this.localStats = localStats;
         this.store = store;
         this.replicas = replicas;
         this.clients = clients;
         PlacementCounts placementCounts = new PlacementCounts(store.localNode());
         store.addListener(placementCounts);
-        this.nodeMetrics = new NodeMetrics(localStatistics, clients, journal, authenticator);
+        this.nodeMetrics = new NodeMetrics(localStats, clients, journal, authenticator);
         this.mirrorMetrics = new MirrorMetrics(store, replicas, placementCounts);
     }
 
@@ -62,39 +62,36 @@ public final class BrokerMetrics {
             throws InterruptedException, ExecutionException, TimeoutException {
         var connections = clients.connections().toCompletableFuture();
         var channels = clients.channels().toCompletableFuture();
-        var replicaStatistics = replicas.collectStatistics().toCompletableFuture();
-        CompletableFuture.allOf(connections, channels, replicaStatistics).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        var replicaStats = replicas.collectStatistics().toCompletableFuture();
+        CompletableFuture.allOf(connections, channels, replicaStats).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         ClusterImage image = store.cluster();
         List<QueueMetricsSnapshot> queues = new ArrayList<>();
-        Map<QueueName, Long> abandonedCounts = new HashMap<>();
-        for (ReplicaStatistics each : replicaStatistics.join()) {
-            QueuePlacement placement = image.placement(each.incarnation());
+        Map<QueueName, Long> abandoned = new HashMap<>();
+        for (ReplicaStatistics replica : replicaStats.join()) {
+            QueuePlacement placement = image.placement(replica.incarnation());
             if (placement == null
                     || !selection.hasVhost(placement.queue().vhost().value())) {
                 continue;
             }
-            QueueStatistics statistics = each.statistics();
-            ReplicationStatus status = each.status();
-            if (statistics != null && status != null) {
+            QueueStatistics stats = replica.statistics();
+            ReplicationStatus status = replica.status();
+            if (stats != null && status != null) {
                 queues.add(new QueueMetricsSnapshot(
-                        placement,
-                        statistics,
-                        status,
-                        localStatistics.consumerCapacity(placement.queue(), statistics)));
+                        placement, stats, status, localStats.consumerCapacity(placement.queue(), stats)));
             } else if (placement.isAbandoned(store.localNode())) {
-                abandonedCounts.put(placement.queue(), each.messageCount());
+                abandoned.put(placement.queue(), replica.messageCount());
             }
         }
         return new Scrape(
                 image,
                 connections.join().stream()
-                        .filter(statistics -> selection.hasVhost(statistics.vhost()))
+                        .filter(stats -> selection.hasVhost(stats.vhost()))
                         .toList(),
                 channels.join().stream()
-                        .filter(statistics -> selection.hasVhost(statistics.vhost()))
+                        .filter(stats -> selection.hasVhost(stats.vhost()))
                         .toList(),
                 queues,
-                abandonedCounts);
+                abandoned);
     }
 
     void write(Scrape scrape, MetricSelection selection, MetricsWriter out) {

@@ -29,7 +29,7 @@ record ClientMetrics(ClientTotals totals) {
 
     private void writeConnections(List<ConnectionStatistics> connections, MetricsWriter out) {
         // RabbitMQ also uses the label "channel" for connections.
-        Function<ConnectionStatistics, Labels> labels = statistics -> Labels.of("channel", statistics.name());
+        Function<ConnectionStatistics, Labels> labels = stats -> Labels.of("channel", stats.name());
         out.general().gauge("rabbitmq_connections", "Open connections", connections.size());
         out.family(MetricFamily.CONNECTION_COARSE_METRICS)
                 .perObject(connections, labels)
@@ -67,11 +67,11 @@ record ClientMetrics(ClientTotals totals) {
                 .gauge("rabbitmq_channels", "Open channels", channels.size())
                 .gauge("rabbitmq_consumers", "Consumers of this node's clients", consumerCount(channels));
         out.family(MetricFamily.CHANNEL_METRICS)
-                .perObject(channels, statistics -> Labels.of("channel", statistics.name()))
+                .perObject(channels, stats -> Labels.of("channel", stats.name()))
                 .gauge(
                         "rabbitmq_channel_consumers",
                         "Consumers of the channel",
-                        statistics -> statistics.consumers().size())
+                        stats -> stats.consumers().size())
                 .gauge("rabbitmq_channel_messages_unacked", "Unsettled deliveries", ChannelStatistics::unacked)
                 .gauge(
                         "rabbitmq_channel_messages_unconfirmed",
@@ -92,7 +92,7 @@ record ClientMetrics(ClientTotals totals) {
     private void writePublishes(List<ChannelStatistics> channels, MetricsWriter out) {
         MetricsWriter.Section family = out.family(MetricFamily.CHANNEL_EXCHANGE_METRICS);
         family.perObject(
-                        flattenCounts(channels, ChannelStatistics::exchanges),
+                        flatten(channels, ChannelStatistics::exchanges),
                         row -> labels(row.channel).add("exchange", row.counts.exchange()))
                 .counter(
                         "rabbitmq_channel_messages_published_total",
@@ -113,14 +113,14 @@ record ClientMetrics(ClientTotals totals) {
                 .counter(
                         "rabbitmq_channel_messages_confirmed_total",
                         "Publishes that were acked or nacked",
-                        statistics -> statistics.counters().confirmed(),
+                        stats -> stats.counters().confirmed(),
                         totals.get(Total.CONFIRMED));
     }
 
     private void writeDeliveries(List<ChannelStatistics> channels, MetricsWriter out) {
         out.family(MetricFamily.CHANNEL_QUEUE_METRICS)
                 .perObject(
-                        flattenCounts(channels, ChannelStatistics::deliveries),
+                        flatten(channels, ChannelStatistics::deliveries),
                         row -> labels(row.channel).add("queue", row.counts.queue()))
                 .counter(
                         "rabbitmq_channel_get_ack_total",
@@ -161,7 +161,7 @@ record ClientMetrics(ClientTotals totals) {
 
     private void writeGlobalPublishes(List<ChannelStatistics> channels, MetricsWriter out) {
         long publishers = channels.stream()
-                .filter(statistics -> statistics.counters().published() > 0)
+                .filter(stats -> stats.counters().published() > 0)
                 .count();
         out.general()
                 .labelled(List.of(totals), clientTotals -> AMQP_LABELS)
@@ -228,20 +228,17 @@ record ClientMetrics(ClientTotals totals) {
     }
 
     private static int consumerCount(List<ChannelStatistics> channels) {
-        return channels.stream()
-                .mapToInt(statistics -> statistics.consumers().size())
-                .sum();
+        return channels.stream().mapToInt(stats -> stats.consumers().size()).sum();
     }
 
     private static Labels labels(ChannelStatistics channel) {
         return Labels.of("channel", channel.name(), "vhost", channel.vhost());
     }
 
-    private static <T> List<ChannelCounts<T>> flattenCounts(
-            List<ChannelStatistics> channels, Function<ChannelStatistics, List<T>> extractor) {
+    private static <T> List<ChannelCounts<T>> flatten(
+            List<ChannelStatistics> channels, Function<ChannelStatistics, List<T>> getter) {
         return channels.stream()
-                .flatMap(channel ->
-                        extractor.apply(channel).stream().map(counts -> new ChannelCounts<>(channel, counts)))
+                .flatMap(channel -> getter.apply(channel).stream().map(counts -> new ChannelCounts<>(channel, counts)))
                 .toList();
     }
 }

@@ -40,12 +40,12 @@ final class JvmMetrics implements AutoCloseable {
                 .meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"))
                 .meterFilter(MeterFilter.denyNameStartsWith("system"));
         JvmGcMetrics gcMetrics = new JvmGcMetrics();
-        JvmHeapPressureMetrics heapPressureMetrics = new JvmHeapPressureMetrics();
+        JvmHeapPressureMetrics heapMetrics = new JvmHeapPressureMetrics();
         LogbackMetrics logMetrics = new LogbackMetrics();
-        closeActions = List.of(gcMetrics::close, heapPressureMetrics::close, logMetrics::close, meters::close);
+        closeActions = List.of(gcMetrics::close, heapMetrics::close, logMetrics::close, meters::close);
         List<MeterBinder> binders = List.of(
                 gcMetrics,
-                heapPressureMetrics,
+                heapMetrics,
                 logMetrics,
                 new ClassLoaderMetrics(),
                 new JvmInfoMetrics(),
@@ -54,7 +54,7 @@ final class JvmMetrics implements AutoCloseable {
                 new FileDescriptorMetrics(),
                 new ProcessorMetrics(),
                 new UptimeMetrics());
-        binders.forEach(each -> each.bindTo(meters));
+        binders.forEach(binder -> binder.bindTo(meters));
         return meters;
     }
 

@@ -104,9 +104,9 @@ public final class MetricsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        for (WebServer each : servers) {
-            each.stop();
-            each.destroy();
+        for (WebServer server : servers) {
+            server.stop();
+            server.destroy();
         }
         jvmMetrics.close();
     }

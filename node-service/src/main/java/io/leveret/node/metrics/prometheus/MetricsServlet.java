@@ -99,13 +99,12 @@ final class MetricsServlet extends HttpServlet {
         return switch (path.substring(endpoint.path().length())) {
             case "", "/" -> endpoint.isPerObject() ? MetricSelection.PER_OBJECT : MetricSelection.SUMS;
             case "/per-object" -> MetricSelection.PER_OBJECT;
-            case "/detailed" ->
-                MetricSelection.detailed(parameterValues(request, "family"), parameterValues(request, "vhost"));
+            case "/detailed" -> MetricSelection.detailed(params(request, "family"), params(request, "vhost"));
             default -> null;
         };
     }
 
-    private static List<String> parameterValues(HttpServletRequest request, String name) {
+    private static List<String> params(HttpServletRequest request, String name) {
         String[] values = request.getParameterValues(name);
         return values == null ? List.of() : List.of(values);
     }

@@ -96,7 +96,10 @@ final class MetricsWriter {
         <T> Rows<T> perObject(Collection<T> objects, Function<T, Labels> labels) {
             boolean isAggregated = selection.form() == MetricSelection.Form.SUMS;
             return new Rows<>(
-                    this, isSelected ? objects : List.of(), isAggregated ? each -> Labels.EMPTY : labels, isAggregated);
+                    this,
+                    isSelected ? objects : List.of(),
+                    isAggregated ? object -> Labels.EMPTY : labels,
+                    isAggregated);
         }
 
         /** Starts metrics that keep their labels in every form. */

@@ -23,21 +23,21 @@ import java.util.Map;
 
 /** Writes node-level metrics: identity, alarms, resources, disk I/O, churn and logins. Thread-safe. */
 record NodeMetrics(
-        LocalStatistics localStatistics, ConnectionRegistry clients, Journal journal, Authenticator authenticator) {
+        LocalStatistics localStats, ConnectionRegistry clients, Journal journal, Authenticator authenticator) {
     private static final double NANOS_PER_SECOND = 1e9;
 
     void write(Scrape scrape, MetricsWriter out) {
-        Map<String, Long> systemCounters = ProcessStatistics.systemCounters();
+        Map<String, Long> counters = ProcessStatistics.systemCounters();
         writeIdentity(scrape.image().definitions().globalParameters(), out);
         UnixOperatingSystemMXBean system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         writeAlarms(system, out);
-        writeResources(system, systemCounters, out);
-        writeDisk(systemCounters, out);
+        writeResources(system, counters, out);
+        writeDisk(counters, out);
         writeChurn(out);
     }
 
     private void writeIdentity(Map<String, Object> parameters, MetricsWriter out) {
-        NodeInfo nodeInfo = localStatistics.nodeInfo();
+        NodeInfo nodeInfo = localStats.nodeInfo();
         Labels versions = Labels.of(
                 "rabbitmq_version",
                 RabbitMq.VERSION,
@@ -62,7 +62,7 @@ record NodeMetrics(
     }
 
     private void writeAlarms(UnixOperatingSystemMXBean system, MetricsWriter out) {
-        NodeInfo nodeInfo = localStatistics.nodeInfo();
+        NodeInfo nodeInfo = localStats.nodeInfo();
         long maxSockets = AcceptLimit.maxSockets(system.getMaxFileDescriptorCount());
         out.general()
                 .untyped(
@@ -86,8 +86,8 @@ record NodeMetrics(
                         nodeInfo.isDiskStalled().getAsBoolean());
     }
 
-    private void writeResources(UnixOperatingSystemMXBean system, Map<String, Long> systemCounters, MetricsWriter out) {
-        NodeInfo nodeInfo = localStatistics.nodeInfo();
+    private void writeResources(UnixOperatingSystemMXBean system, Map<String, Long> counters, MetricsWriter out) {
+        NodeInfo nodeInfo = localStats.nodeInfo();
         long maxSockets = AcceptLimit.maxSockets(system.getMaxFileDescriptorCount());
         out.family(MetricFamily.NODE_COARSE_METRICS)
                 .gauge("rabbitmq_process_open_fds", "File descriptors in use", system.getOpenFileDescriptorCount())
@@ -103,7 +103,7 @@ record NodeMetrics(
                 .counter(
                         "rabbitmq_erlang_gc_runs_total",
                         "Garbage collections of Java",
-                        systemCounters.getOrDefault("gc_num", 0L));
+                        counters.getOrDefault("gc_num", 0L));
         out.family(MetricFamily.NODE_METRICS)
                 .gauge(
                         "rabbitmq_process_max_fds",
@@ -125,40 +125,34 @@ record NodeMetrics(
                 .gauge(
                         "rabbitmq_erlang_uptime_seconds",
                         "Time since the broker started",
-                        localStatistics.uptime().toNanos() / NANOS_PER_SECOND);
+                        localStats.uptime().toNanos() / NANOS_PER_SECOND);
     }
 
-    private void writeDisk(Map<String, Long> systemCounters, MetricsWriter out) {
-        JournalStatistics journalStats = journal.statistics();
+    private void writeDisk(Map<String, Long> counters, MetricsWriter out) {
+        JournalStatistics stats = journal.statistics();
         out.family(MetricFamily.NODE_PERSISTER_METRICS)
-                .counter("rabbitmq_io_read_ops_total", "Records read from the journal", journalStats.readRecords())
+                .counter("rabbitmq_io_read_ops_total", "Records read from the journal", stats.readRecords())
                 .counter(
                         "rabbitmq_io_read_bytes_total",
                         "Bytes that the process read from disks",
-                        systemCounters.getOrDefault("io_read_bytes", 0L))
-                .counter(
-                        "rabbitmq_io_write_ops_total",
-                        "Groups of records written to the journal",
-                        journalStats.groups())
+                        counters.getOrDefault("io_read_bytes", 0L))
+                .counter("rabbitmq_io_write_ops_total", "Groups of records written to the journal", stats.groups())
                 .counter(
                         "rabbitmq_io_write_bytes_total",
                         "Bytes written to the journal",
-                        journalStats.writtenBytes() + journalStats.copiedBytes())
-                .counter("rabbitmq_io_sync_ops_total", "Fsyncs of the write-ahead log", journalStats.fsyncs())
+                        stats.writtenBytes() + stats.copiedBytes())
+                .counter("rabbitmq_io_sync_ops_total", "Fsyncs of the write-ahead log", stats.fsyncs())
                 .counter(
                         "rabbitmq_io_sync_time_seconds_total",
                         "Time that these fsyncs took",
-                        journalStats.fsyncNanos() / NANOS_PER_SECOND)
-                .counter("rabbitmq_msg_store_read_total", "Records read from the journal", journalStats.readRecords())
-                .counter(
-                        "rabbitmq_msg_store_write_total",
-                        "Records written to the journal",
-                        journalStats.appendedRecords());
+                        stats.fsyncNanos() / NANOS_PER_SECOND)
+                .counter("rabbitmq_msg_store_read_total", "Records read from the journal", stats.readRecords())
+                .counter("rabbitmq_msg_store_write_total", "Records written to the journal", stats.appendedRecords());
     }
 
     private void writeChurn(MetricsWriter out) {
         ConnectionRegistry.Churn churn = clients.churn();
-        QueueChurn queues = localStatistics.queueChurn();
+        QueueChurn queues = localStats.queueChurn();
         out.family(MetricFamily.CONNECTION_CHURN_METRICS)
                 .counter("rabbitmq_connections_opened_total", "Connections that were opened", churn.connectionsOpened())
                 .counter("rabbitmq_connections_closed_total", "Connections that have ended", churn.connectionsClosed())

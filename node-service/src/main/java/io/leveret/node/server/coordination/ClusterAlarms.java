@@ -36,7 +36,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     private final SerialExecutor executor;
     private final ConnectionRegistry connections;
     private final LocalReplicas replicas;
-    private final ActiveAlarms activeAlarms = new ActiveAlarms();
+    private final ActiveAlarms active = new ActiveAlarms();
     private final Set<PeerLink> links = new HashSet<>();
     private final List<Runnable> suspensionListeners = new CopyOnWriteArrayList<>();
     private volatile Set<NodeName> suspended = Set.of();
@@ -109,8 +109,8 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     }
 
     private void onLocalAlarmChanged(int alarm, boolean isActive) {
-        boolean hasChanged = (activeAlarms.alarmsOf(self) & alarm) != 0 != isActive;
-        activeAlarms.update(self, alarm, isActive);
+        boolean hasChanged = (active.alarmsOf(self) & alarm) != 0 != isActive;
+        active.update(self, alarm, isActive);
         Timeline recorder = timeline;
         if (hasChanged && recorder != null) {
             recorder.recordAlarm(
@@ -126,25 +126,25 @@ public final class ClusterAlarms implements PeerService, PeerListener {
             brokerEvents.publish(
                     isActive ? "alarm.set" : "alarm.cleared", Map.of("source", source, "node", self.value()));
         }
-        replicas.setBackfillPaused(activeAlarms.alarmsOf(self) != 0);
+        replicas.setBackfillPaused(active.alarmsOf(self) != 0);
         links.forEach(this::sendAlarms);
         applyAlarms();
     }
 
     private void sendAlarms(PeerLink link) {
         link.outbox(executor).send(TrafficClass.CLIENT, PeerServiceId.ALARMS, ByteBuffer.wrap(new byte[] {
-            (byte) activeAlarms.alarmsOf(self)
+            (byte) active.alarmsOf(self)
         }));
     }
 
     private void applyAlarms() {
-        String reason = activeAlarms.blockReason();
+        String reason = active.blockReason();
         if (reason == null) {
             connections.unblock();
         } else {
             connections.block(reason);
         }
-        Set<NodeName> suspendedNow = activeAlarms.nodesWith(ActiveAlarms.SUSPENDED);
+        Set<NodeName> suspendedNow = active.nodesWith(ActiveAlarms.SUSPENDED);
         if (!suspendedNow.equals(suspended)) {
             suspended = suspendedNow;
             LOG.warn("nodes suspended because their disk is not responding: {}", suspendedNow);
@@ -157,7 +157,7 @@ public final class ClusterAlarms implements PeerService, PeerListener {
         int alarms = payload.get();
         executor.run(() -> {
             if (links.contains(link)) {
-                activeAlarms.set(link.peer(), alarms);
+                active.set(link.peer(), alarms);
                 applyAlarms();
             }
         });
@@ -175,8 +175,8 @@ public final class ClusterAlarms implements PeerService, PeerListener {
     public void onLinkDown(PeerLink link) {
         executor.run(() -> {
             if (links.remove(link)
-                    && links.stream().noneMatch(each -> each.peer().equals(link.peer()))) {
-                activeAlarms.remove(link.peer());
+                    && links.stream().noneMatch(other -> other.peer().equals(link.peer()))) {
+                active.remove(link.peer());
                 applyAlarms();
             }
         });

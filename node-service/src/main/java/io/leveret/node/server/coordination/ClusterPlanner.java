@@ -29,10 +29,10 @@ public final class ClusterPlanner implements ControlContext.Planner {
 
     @Override
     public CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas) {
-        PlacementController activeController = controller;
-        return (activeController == null
+        PlacementController current = controller;
+        return (current == null
                         ? CompletableFuture.completedFuture(RebalanceTracker.none())
-                        : activeController.rebalance(weights, movesReplicas))
+                        : current.rebalance(weights, movesReplicas))
                 .thenAccept(started -> rebalanceTracker = started);
     }
 
@@ -49,29 +49,29 @@ public final class ClusterPlanner implements ControlContext.Planner {
 
     @Override
     public CompletionStage<Integer> cancelRebalance() {
-        PlacementController activeController = controller;
-        return activeController == null ? CompletableFuture.completedFuture(0) : activeController.cancelRebalance();
+        PlacementController current = controller;
+        return current == null ? CompletableFuture.completedFuture(0) : current.cancelRebalance();
     }
 
     @Override
     public CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target) {
-        PlacementController activeController = controller;
-        return activeController == null
+        PlacementController current = controller;
+        return current == null
                 ? CompletableFuture.completedFuture(false)
-                : activeController.moveLeaders(List.of(queue), target).thenApply(attempts -> attempts > 0);
+                : current.moveLeaders(List.of(queue), target).thenApply(attempts -> attempts > 0);
     }
 
     @Override
     public Map<QueueName, String> failures() {
-        PlacementController activeController = controller;
-        return activeController == null ? Map.of() : activeController.failures();
+        PlacementController current = controller;
+        return current == null ? Map.of() : current.failures();
     }
 
     /** Moves the leaders of these queues back to this node. See {@link PlacementController#moveLeadersToLocalNode}. */
     public void moveLeadersBack(List<QueueName> queues) {
-        PlacementController activeController = controller;
-        if (activeController != null) {
-            activeController.moveLeadersToLocalNode(queues);
+        PlacementController current = controller;
+        if (current != null) {
+            current.moveLeadersToLocalNode(queues);
         }
     }
 }

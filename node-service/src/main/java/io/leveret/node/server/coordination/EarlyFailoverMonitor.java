@@ -59,19 +59,19 @@ public final class EarlyFailoverMonitor {
         ClusterImage image = store.cluster();
         boolean mayAct = store.isRaftLeader() && new FeatureFlags(image).isEnabled(Feature.EARLY_FAILOVER);
         Set<NodeName> voters = mayAct ? store.voters() : Set.of();
-        List<NodeName> unresponsiveNodes = voters.stream()
+        List<NodeName> unresponsive = voters.stream()
                 .filter(node ->
                         !node.equals(store.localNode()) && store.isUnresponsive(node, detector.suspicionTimeout()))
                 .toList();
-        Map<NodeName, Long> readCountByNode = new HashMap<>();
-        for (NodeName node : unresponsiveNodes) {
+        Map<NodeName, Long> readCounts = new HashMap<>();
+        for (NodeName node : unresponsive) {
             PeerLink link = transport.link(node);
             if (link != null && image.isLive(node)) {
                 link.probe();
-                readCountByNode.put(node, link.readCount());
+                readCounts.put(node, link.readCount());
             }
         }
-        for (NodeName node : detector.check(readCountByNode, unresponsiveNodes.size(), voters.size())) {
+        for (NodeName node : detector.check(readCounts, unresponsive.size(), voters.size())) {
             TakeOver command =
                     new TakeOver(node, Objects.requireNonNull(image.node(node)).boot());
             if (image.load(node).leaders() > 0

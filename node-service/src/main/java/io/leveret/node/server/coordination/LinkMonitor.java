@@ -33,7 +33,7 @@ public final class LinkMonitor implements PeerLinkStatus {
     private final SerialExecutor executor;
     private Map<Peer, LinkHistory> histories = Map.of();
     private volatile Set<NodeName> broken = Set.of();
-    private volatile int samplesWithoutMajority;
+    private volatile int minoritySamples;
 
     private record Peer(NodeName name, long boot) {}
 
@@ -67,10 +67,9 @@ public final class LinkMonitor implements PeerLinkStatus {
         // A paused node's image is stale, so it cannot determine which nodes are live.
         boolean isPaused = !store.hasMajority();
         if (isPaused) {
-            samplesWithoutMajority = MAJORITY_GRACE_SAMPLES;
+            minoritySamples = MAJORITY_GRACE_SAMPLES;
         } else {
-            samplesWithoutMajority =
-                    isConnectedToMajority() ? 0 : Math.min(samplesWithoutMajority + 1, MAJORITY_GRACE_SAMPLES);
+            minoritySamples = isConnectedToMajority() ? 0 : Math.min(minoritySamples + 1, MAJORITY_GRACE_SAMPLES);
         }
         ClusterImage image = store.cluster();
         ClusterNode self = image.node(store.localNode());
@@ -115,7 +114,7 @@ public final class LinkMonitor implements PeerLinkStatus {
 
     @Override
     public boolean reachesMajority() {
-        return samplesWithoutMajority < MAJORITY_GRACE_SAMPLES || isConnectedToMajority();
+        return minoritySamples < MAJORITY_GRACE_SAMPLES || isConnectedToMajority();
     }
 
     @Override

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public record ClusterConnector(
         ComponentSettings settings,
-        DataDirectory dataDirectory,
+        DataDirectory dataDir,
         RatisMetadataStore store,
         NettyPeerTransport transport,
         ProgressExchange progress,
@@ -87,8 +87,8 @@ public record ClusterConnector(
                     store.propose(new ClusterCommand.PutAddress(self, voters)).handle((outcome, failure) -> true),
                     () -> "the cluster to record this node's address");
         }
-        NodeRenamer.finish(dataDirectory.files(), store, aborted);
-        closeStack.add(new RosterUpdater(store, dataDirectory.files(), roster.clusterId(), this::linkTo, faultHandler));
+        NodeRenamer.finish(dataDir.files(), store, aborted);
+        closeStack.add(new RosterUpdater(store, dataDir.files(), roster.clusterId(), this::linkTo, faultHandler));
         waiter.await(progress.whenConfirmed(), () -> "links to a majority that has the same metadata as this node");
     }
 

@@ -53,7 +53,7 @@ public final class ClusterJoin {
 
     private final NodeConfig config;
     private final MemberFiles files;
-    private final MajorityFinder majorityFinder;
+    private final MajorityFinder finder;
     private final NodeClock clock;
     private final Randomness randomness;
     private final BooleanSupplier isStopRequested;
@@ -66,7 +66,7 @@ public final class ClusterJoin {
     public ClusterJoin(NodeConfig config, NodeClock clock, Randomness randomness, BooleanSupplier isStopRequested) {
         this.config = config;
         this.files = MemberFiles.forDataDirectory(config.dataDirectory());
-        this.majorityFinder = new MajorityFinder(config, clock, randomness);
+        this.finder = new MajorityFinder(config, clock, randomness);
         this.clock = clock;
         this.randomness = randomness;
         this.isStopRequested = isStopRequested;
@@ -98,9 +98,9 @@ public final class ClusterJoin {
         if (isCheckingForDuplicate) {
             throw new IllegalStateException(config.nodeName() + " is starting");
         }
-        ClusterSearch currentSearch = search;
-        if (currentSearch != null) {
-            return currentSearch.localResponse();
+        ClusterSearch current = search;
+        if (current != null) {
+            return current.localResponse();
         }
         Roster roster = storedRoster()
                 .orElseThrow(() -> new IllegalStateException(config.nodeName() + " belongs to no cluster"));
@@ -169,17 +169,16 @@ public final class ClusterJoin {
         if (applyPendingRename(self)) {
             return;
         }
-        Owner previousOwner = files.readOwner().orElse(null);
+        Owner owner = files.readOwner().orElse(null);
         Roster roster = storedRoster().orElseThrow();
-        if (previousOwner != null && !previousOwner.node().equals(self.node())) {
-            throw new IOException(
-                    "the data in " + config.dataDirectory() + " does not belong to " + self.node() + ", but to "
-                            + previousOwner.node() + ". Give the node its former name, or an empty data directory");
+        if (owner != null && !owner.node().equals(self.node())) {
+            throw new IOException("the data in " + config.dataDirectory() + " does not belong to " + self.node()
+                    + ", but to " + owner.node() + ". Give the node its former name, or an empty data directory");
         }
-        if (self.equals(previousOwner) || !roster.contains(self.node())) {
+        if (self.equals(owner) || !roster.contains(self.node())) {
             return;
         }
-        if (previousOwner != null) {
+        if (owner != null) {
             checkNoDuplicateNode(roster);
         }
         files.store(self);
@@ -187,56 +186,52 @@ public final class ClusterJoin {
 
     /** Runs the steps of {@link NodeRenamer} that precede opening the store. Returns false if no rename is pending. */
     private boolean applyPendingRename(Owner self) throws IOException {
-        RenameRequest pendingRename = files.readRenameRequest().orElse(null);
+        RenameRequest rename = files.readRenameRequest().orElse(null);
         Roster roster = storedRoster().orElseThrow();
-        if (pendingRename == null || !roster.contains(pendingRename.from())) {
+        if (rename == null || !roster.contains(rename.from())) {
             return false;
         }
         boolean isStarted = files.readOwner()
-                .filter(previousOwner -> previousOwner.node().equals(pendingRename.to()))
+                .filter(owner -> owner.node().equals(rename.to()))
                 .isPresent();
-        if (!isStarted && self.node().equals(pendingRename.from())) {
-            LOG.warn(
-                    "the rename to {} is cancelled, because this node was started as {}",
-                    pendingRename.to(),
-                    pendingRename.from());
+        if (!isStarted && self.node().equals(rename.from())) {
+            LOG.warn("the rename to {} is cancelled, because this node was started as {}", rename.to(), rename.from());
             files.removeRenameRequest();
         }
-        if (!self.node().equals(pendingRename.to())) {
+        if (!self.node().equals(rename.to())) {
             return false;
         }
-        awaitMajorityForRename(pendingRename, roster);
+        awaitMajorityForRename(rename, roster);
         // From this point on, the data can no longer be used under the old name.
         files.store(self);
-        Roster renamed = roster.without(pendingRename.from()).with(config.self());
+        Roster renamed = roster.without(rename.from()).with(config.self());
         NodeRenamer.prepare(new ComponentSettings(config, renamed, "", null).metadata(config.dataDirectory()));
         files.store(renamed);
         return true;
     }
 
     /** Waits for a majority without this node, so that concurrent renames cannot leave the cluster without voters. */
-    private void awaitMajorityForRename(RenameRequest pendingRename, Roster roster) throws IOException {
+    private void awaitMajorityForRename(RenameRequest rename, Roster roster) throws IOException {
         int size = roster.members().size();
 
         while (size > 1
-                && majorityFinder
-                                .query(roster, Set.of(pendingRename.from()), response -> false)
+                && finder.query(roster, Set.of(rename.from()), response -> false)
                                 .join()
                                 .size()
                         <= size / 2) {
-            logAndSleep(List.of("a majority must run without this node to rename it. A start as " + pendingRename.from()
+            logAndSleep(List.of("a majority must run without this node to rename it. A start as " + rename.from()
                     + " cancels the rename"));
         }
-        Set<String> addresses = roster.without(pendingRename.from()).members().stream()
+        Set<String> addresses = roster.without(rename.from()).members().stream()
                 .map(MemberAddress::control)
                 .collect(Collectors.toSet());
         for (DiscoveryResponse response : queryPeers(addresses, new ArrayList<>())) {
             Roster peerRoster = response.cluster()
                     .filter(other -> other.clusterId().equals(roster.clusterId()))
                     .orElse(roster);
-            if (peerRoster.contains(pendingRename.to()) || !peerRoster.contains(pendingRename.from())) {
-                throw new IOException("since rename_cluster_node, the cluster has gained another " + pendingRename.to()
-                        + " or has forgotten " + pendingRename.from() + ". Start this node under its former name");
+            if (peerRoster.contains(rename.to()) || !peerRoster.contains(rename.from())) {
+                throw new IOException("since rename_cluster_node, the cluster has gained another " + rename.to()
+                        + " or has forgotten " + rename.from() + ". Start this node under its former name");
             }
         }
     }
@@ -251,8 +246,7 @@ public final class ClusterJoin {
         isCheckingForDuplicate = true;
         try {
             List<CompletableFuture<Boolean>> responses = roster.without(config.nodeName()).members().stream()
-                    .map(address -> majorityFinder
-                            .client()
+                    .map(address -> finder.client()
                             .discoverVia(address.control(), config.nodeName())
                             .handle((response, failure) -> failure == null
                                     && response.node().equals(config.nodeName())
@@ -271,10 +265,10 @@ public final class ClusterJoin {
     private void findInitialCluster() throws IOException {
         List<String> contacts = config.discovery().contacts();
         try {
-            Roster foundRoster = contacts.isEmpty()
+            Roster found = contacts.isEmpty()
                     ? search()
                     : fetchRoster(new TreeSet<>(contacts), Duration.ofNanos(Long.MAX_VALUE));
-            enter(foundRoster, !contacts.isEmpty() || !foundRoster.contains(config.nodeName()));
+            enter(found, !contacts.isEmpty() || !found.contains(config.nodeName()));
         } finally {
             search = null;
         }
@@ -289,31 +283,31 @@ public final class ClusterJoin {
     private Roster search() {
         byte[] id = new byte[ID_BYTES];
         randomness.fill(id);
-        ClusterSearch currentSearch = new ClusterSearch(
+        ClusterSearch current = new ClusterSearch(
                 config.nodeName(),
                 config.members(),
                 config.discovery().minFounders(),
                 HexFormat.of().formatHex(id));
-        search = currentSearch;
+        search = current;
         long deadlineNanos = clock.nanoTime() + config.netTickTime().toNanos();
         while (true) {
             List<String> problems = new ArrayList<>();
             Set<String> addresses = new TreeSet<>(resolveDnsPeers(problems));
             config.members().forEach(address -> addresses.add(address.control()));
-            currentSearch.localResponse().members().forEach(address -> addresses.add(address.control()));
+            current.localResponse().members().forEach(address -> addresses.add(address.control()));
             addresses.remove(config.self().control());
             List<DiscoveryResponse> responses = queryPeers(addresses, problems);
             // An unresponsive address may belong to an existing cluster, or to a node that is about to start.
             boolean canSkipUnresponsive =
-                    clock.nanoTime() - deadlineNanos >= 0 && currentSearch.canFormWithout(problems.size(), responses);
+                    clock.nanoTime() - deadlineNanos >= 0 && current.canFormWithout(problems.size(), responses);
             if (problems.isEmpty()
                     || canSkipUnresponsive
                     || responses.stream().anyMatch(response -> response.clusterId() != null)) {
-                Optional<Roster> foundRoster = currentSearch.processRound(responses);
-                if (foundRoster.isPresent()) {
-                    return foundRoster.get();
+                Optional<Roster> found = current.processRound(responses);
+                if (found.isPresent()) {
+                    return found.get();
                 }
-                problems.add(currentSearch.waitReason());
+                problems.add(current.waitReason());
             }
             boolean hasUnresponsivePeer = responses.size() < addresses.size();
             boolean isOverdue = clock.nanoTime() - deadlineNanos >= 0;
@@ -387,7 +381,7 @@ public final class ClusterJoin {
             return Optional.empty();
         }
         return controlAddresses
-                .map(each -> each.substring(0, each.lastIndexOf(':')))
+                .map(hostAndPort -> hostAndPort.substring(0, hostAndPort.lastIndexOf(':')))
                 .filter(host -> resolve(host)
                         .filter(address -> !address.isLoopbackAddress())
                         .isPresent())
@@ -421,9 +415,9 @@ public final class ClusterJoin {
         try {
             return Stream.of(InetAddress.getAllByName(name))
                     .map(InetAddress::getHostAddress)
-                    .filter(each -> each.contains(":") == isIpv6)
-                    .map(each -> (isIpv6 ? "[" + each + "]" : each) + ":"
-                            + config.self().controlPort())
+                    .filter(ip -> ip.contains(":") == isIpv6)
+                    .map(ip ->
+                            (isIpv6 ? "[" + ip + "]" : ip) + ":" + config.self().controlPort())
                     .toList();
         } catch (UnknownHostException e) {
             problems.add("cannot resolve host " + name);
@@ -434,7 +428,7 @@ public final class ClusterJoin {
     private List<DiscoveryResponse> queryPeers(Set<String> addresses, List<String> problems) {
         List<DiscoveryResponse> responses = new ArrayList<>();
         for (CompletableFuture<DiscoveryResponse> future : addresses.stream()
-                .map(address -> majorityFinder.client().discover(address))
+                .map(address -> finder.client().discover(address))
                 .toList()) {
             try {
                 responses.add(future.join());
@@ -447,7 +441,7 @@ public final class ClusterJoin {
     }
 
     MajorityFinder majorityFinder() {
-        return majorityFinder;
+        return finder;
     }
 
     /**

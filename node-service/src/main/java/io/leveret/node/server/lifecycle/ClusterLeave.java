@@ -48,7 +48,7 @@ public final class ClusterLeave {
     private final CompletableFuture<Object> aborted;
     private String waitReason = "it cannot reach a majority of the nodes. Start them";
     private List<QueueName> unmirroredQueues = List.of();
-    private CompletableFuture<Boolean> pendingSyncRequests = CompletableFuture.completedFuture(true);
+    private CompletableFuture<Boolean> pendingSyncs = CompletableFuture.completedFuture(true);
 
     /** Starts the broker components that communicate with other nodes. */
     @FunctionalInterface
@@ -149,18 +149,16 @@ public final class ClusterLeave {
 
     /** Returns true if no queue depends on this node. Syncs those that do, even if their policy is manual. */
     private boolean checkAndSyncQueues() {
-        List<QueueName> dependentQueues = store.cluster().queuesDependingOn(self);
-        if (!dependentQueues.isEmpty()) {
-            dependentQueues.forEach(replicas::synchronise);
-            requestSyncFromLeaders(dependentQueues);
+        List<QueueName> queues = store.cluster().queuesDependingOn(self);
+        if (!queues.isEmpty()) {
+            queues.forEach(replicas::synchronise);
+            requestSyncFromLeaders(queues);
             waitReason = "no other running node has all messages of "
-                    + dependentQueues.stream().limit(MAX_LISTED_QUEUES).toList()
-                    + (dependentQueues.size() > MAX_LISTED_QUEUES
-                            ? " and " + (dependentQueues.size() - MAX_LISTED_QUEUES) + " more"
-                            : "")
+                    + queues.stream().limit(MAX_LISTED_QUEUES).toList()
+                    + (queues.size() > MAX_LISTED_QUEUES ? " and " + (queues.size() - MAX_LISTED_QUEUES) + " more" : "")
                     + ". Start the nodes of the mirrors, or let the policy ask for a mirror on another node";
         }
-        return dependentQueues.isEmpty();
+        return queues.isEmpty();
     }
 
     /**
@@ -168,20 +166,20 @@ public final class ClusterLeave {
      * its leader is on another node.
      */
     private void requestSyncFromLeaders(List<QueueName> queues) {
-        if (!pendingSyncRequests.isDone()) {
+        if (!pendingSyncs.isDone()) {
             return;
         }
         ClusterImage image = store.cluster();
-        for (QueueName each : queues) {
-            QueuePlacement queue = image.placement(each);
+        for (QueueName name : queues) {
+            QueuePlacement queue = image.placement(name);
             NodeName leader = queue == null ? null : queue.leader();
             MemberAddress address = leader == null || leader.equals(self)
                     ? null
                     : image.addresses().get(leader);
             if (address != null) {
-                pendingSyncRequests = pendingSyncRequests.thenCompose(done -> aborted.isDone()
+                pendingSyncs = pendingSyncs.thenCompose(done -> aborted.isDone()
                         ? CompletableFuture.completedFuture(false)
-                        : peers.synchronise(address.control(), each));
+                        : peers.synchronise(address.control(), name));
             }
         }
     }

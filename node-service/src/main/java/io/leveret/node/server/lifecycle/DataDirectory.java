@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease null if the node has no standby
  */
 public record DataDirectory(Path path, @Nullable Lease lease) {
-    private static final String JOURNAL_DIRECTORY = "journal";
+    private static final String JOURNAL_DIR = "journal";
 
     /**
      * Locks the directory against other processes on this machine. Closing the result also releases the lease.
@@ -100,7 +100,7 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
     }
 
     boolean hasJournal() throws IOException {
-        return FileTree.exists(path.resolve(JOURNAL_DIRECTORY));
+        return FileTree.exists(path.resolve(JOURNAL_DIR));
     }
 
     /** Deletes messages and metadata, but keeps other files such as the secret. The caller must hold the lock. */
@@ -113,25 +113,25 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
     public void finishReset(Randomness randomness, NodeClock clock) throws IOException {
         if (files().isResetting()) {
             FileTree.delete(MetadataDirectory.resolve(path));
-            FileTree.delete(path.resolve(JOURNAL_DIRECTORY));
+            FileTree.delete(path.resolve(JOURNAL_DIR));
             NodeIdentity.renewStoreId(path, randomness, clock);
             files().finishReset();
         }
     }
 
-    public FileJournal openJournal(NodeClock clock, FaultHandler faultHandler, DiskStallDetector stallDetector)
+    public FileJournal openJournal(NodeClock clock, FaultHandler faultHandler, DiskStallDetector detector)
             throws IOException {
-        Path directory = path.resolve(JOURNAL_DIRECTORY);
+        Path dir = path.resolve(JOURNAL_DIR);
         JournalSettings settings =
                 JournalSettings.standard(Files.getFileStore(path).getTotalSpace(), HeapBudget.heapBytes());
         return lease == null
-                ? FileJournal.open(directory, settings, clock, faultHandler, stallDetector)
-                : FileJournal.openLeased(directory, settings, clock, faultHandler, stallDetector, lease);
+                ? FileJournal.open(dir, settings, clock, faultHandler, detector)
+                : FileJournal.openLeased(dir, settings, clock, faultHandler, detector, lease);
     }
 
     /** Starts periodic writes so that disk stalls are detected. With a lease, its renewals serve that purpose. */
-    public AutoCloseable startProbe(DiskStallDetector stallDetector, FaultHandler faultHandler) throws IOException {
-        return lease == null ? DiskProbe.start(path.resolve("probe"), stallDetector, faultHandler) : () -> {};
+    public AutoCloseable startProbe(DiskStallDetector detector, FaultHandler faultHandler) throws IOException {
+        return lease == null ? DiskProbe.start(path.resolve("probe"), detector, faultHandler) : () -> {};
     }
 
     /**

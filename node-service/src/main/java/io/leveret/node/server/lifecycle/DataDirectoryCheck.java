@@ -72,13 +72,12 @@ public final class DataDirectoryCheck {
      */
     public void awaitStart() throws IOException {
         while (true) {
-            Roster localRoster = clusterJoin.storedRoster().orElseThrow();
-            Optional<Roster> claim = clusterJoin.files().claimAgainst(localRoster);
+            Roster local = clusterJoin.storedRoster().orElseThrow();
+            Optional<Roster> claim = clusterJoin.files().claimAgainst(local);
             if (claim.isPresent()) {
-                resolveClaim(localRoster, claim.get());
+                resolveClaim(local, claim.get());
             } else if (checkWithPeers(
-                    localRoster,
-                    () -> clusterJoin.files().claimAgainst(localRoster).isPresent())) {
+                    local, () -> clusterJoin.files().claimAgainst(local).isPresent())) {
                 return;
             }
         }
@@ -89,9 +88,9 @@ public final class DataDirectoryCheck {
         checkWithPeers(clusterJoin.storedRoster().orElseThrow(), () -> clock.nanoTime() - deadlineNanos >= 0);
     }
 
-    private void resolveClaim(Roster localRoster, Roster otherRoster) throws IOException {
+    private void resolveClaim(Roster local, Roster otherRoster) throws IOException {
         PeerPoller poller = new PeerPoller(otherRoster);
-        while (clusterJoin.files().claimAgainst(localRoster).isPresent()) {
+        while (clusterJoin.files().claimAgainst(local).isPresent()) {
             poller.poll();
             Optional<PeerStartupReport> servingPeer = poller.responses().values().stream()
                     .filter(report -> report.state() == PeerStartupReport.State.SERVING)
@@ -108,7 +107,7 @@ public final class DataDirectoryCheck {
                         StoredMetadata.NONE,
                         "it had formed a cluster separate from that of " + otherRoster.names());
             }
-            clusterJoin.files().removeClaim(localRoster);
+            clusterJoin.files().removeClaim(local);
         }
     }
 
@@ -122,7 +121,7 @@ public final class DataDirectoryCheck {
             return true;
         }
         NodeIdentity identity = NodeIdentity.readLast(config.dataDirectory()).orElse(null);
-        ProgressMark localProgress = identity == null
+        ProgressMark progress = identity == null
                 ? ProgressMark.NONE
                 : ProgressFile.read(config.dataDirectory()).localMarkForBoot(identity.boot());
         PeerPoller poller = new PeerPoller(roster);
@@ -130,10 +129,10 @@ public final class DataDirectoryCheck {
         while (!isCancelled.run()) {
             boolean isComplete = poller.poll();
             Map<NodeName, PeerStartupReport> responses = poller.responses();
-            VoteEligibility verdict = VoteEligibility.of(responses.values(), state.generation(), localProgress, voters);
+            VoteEligibility verdict = VoteEligibility.of(responses.values(), state.generation(), progress, voters);
             for (Map.Entry<NodeName, PeerStartupReport> entry : responses.entrySet()) {
                 if (verdict.isObjection()
-                        && VoteEligibility.fromReport(entry.getValue(), state.generation(), localProgress) == verdict) {
+                        && VoteEligibility.fromReport(entry.getValue(), state.generation(), progress) == verdict) {
                     if (verdict == VoteEligibility.FORGOTTEN) {
                         throw new NodeRemovedException(entry.getKey().value());
                     }
@@ -193,8 +192,8 @@ public final class DataDirectoryCheck {
         }
 
         private void query(NodeName node, String controlAddress) {
-            CompletableFuture<?> previousRequest = requests.get(controlAddress);
-            if (!node.equals(config.nodeName()) && (previousRequest == null || previousRequest.isDone())) {
+            CompletableFuture<?> previous = requests.get(controlAddress);
+            if (!node.equals(config.nodeName()) && (previous == null || previous.isDone())) {
                 requests.put(
                         controlAddress,
                         clusterJoin
@@ -227,11 +226,11 @@ public final class DataDirectoryCheck {
      * @return whether the broker must stop serving
      */
     public boolean onPeerContact(NodeName node, String clusterId, @Nullable String controlAddress) throws IOException {
-        Roster localRoster = clusterJoin.storedRoster().orElse(null);
-        if (localRoster == null) {
+        Roster local = clusterJoin.storedRoster().orElse(null);
+        if (local == null) {
             return false;
         }
-        if (localRoster.clusterId().equals(clusterId)) {
+        if (local.clusterId().equals(clusterId)) {
             if (controlAddress == null) {
                 isCalledByOlderRelease = true;
             } else {
@@ -239,7 +238,7 @@ public final class DataDirectoryCheck {
             }
             return false;
         }
-        if (clusterJoin.files().claimAgainst(localRoster).isPresent()) {
+        if (clusterJoin.files().claimAgainst(local).isPresent()) {
             return true;
         }
         Optional<Roster> otherRoster = controlAddress == null
@@ -251,7 +250,7 @@ public final class DataDirectoryCheck {
                         .discover(controlAddress)
                         .handle((response, failure) -> failure == null ? response.cluster() : Optional.<Roster>empty())
                         .join();
-        if (otherRoster.isPresent() && clusterJoin.files().addClaim(localRoster, otherRoster.get(), node)) {
+        if (otherRoster.isPresent() && clusterJoin.files().addClaim(local, otherRoster.get(), node)) {
             return true;
         }
         if (reportedForeignNodes.add(node)) {
@@ -266,12 +265,12 @@ public final class DataDirectoryCheck {
     /** @param store null while the process has no broker */
     public PeerStartupReport startupReportFor(NodeName requester, @Nullable RatisMetadataStore store)
             throws IOException {
-        Roster localRoster = clusterJoin.storedRoster().orElse(null);
+        Roster local = clusterJoin.storedRoster().orElse(null);
         MemberState storedState =
-                localRoster == null ? null : directoryReset.metadataSettings().readState();
-        if (localRoster == null || storedState == null || !storedState.hasLog()) {
+                local == null ? null : directoryReset.metadataSettings().readState();
+        if (local == null || storedState == null || !storedState.hasLog()) {
             return new PeerStartupReport(
-                    localRoster == null ? null : localRoster.clusterId(),
+                    local == null ? null : local.clusterId(),
                     0,
                     PeerStartupReport.State.EMPTY,
                     ProgressMark.NONE,
@@ -279,22 +278,20 @@ public final class DataDirectoryCheck {
                     false);
         }
         int generation = storedState.generation();
-        ProgressMark seenProgress =
+        ProgressMark seen =
                 ProgressFile.read(config.dataDirectory()).peerMarks().getOrDefault(requester, ProgressMark.NONE);
         if (store == null || !store.hasMajority() || store.raftLeader() == null) {
             PeerStartupReport.State state =
                     store == null ? PeerStartupReport.State.STOPPED : PeerStartupReport.State.WAITING;
-            return new PeerStartupReport(localRoster.clusterId(), generation, state, seenProgress, false, false);
+            return new PeerStartupReport(local.clusterId(), generation, state, seen, false, false);
         }
-        ClusterNode recordedNode = store.cluster().node(requester);
+        ClusterNode recorded = store.cluster().node(requester);
         boolean isVoter = store.voters().contains(requester);
         return new PeerStartupReport(
-                localRoster.clusterId(),
+                local.clusterId(),
                 generation,
                 PeerStartupReport.State.SERVING,
-                recordedNode == null
-                        ? seenProgress
-                        : Collections.max(List.of(seenProgress, new ProgressMark(recordedNode.boot(), 0))),
+                recorded == null ? seen : Collections.max(List.of(seen, new ProgressMark(recorded.boot(), 0))),
                 store.cluster().isMember(requester)
                         || store.cluster().addresses().isEmpty(),
                 isVoter);

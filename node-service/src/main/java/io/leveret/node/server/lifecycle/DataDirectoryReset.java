@@ -39,7 +39,7 @@ public final class DataDirectoryReset {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryReset.class);
 
     private final NodeConfig config;
-    private final DataDirectory dataDirectory;
+    private final DataDirectory dataDir;
     private final ClusterJoin clusterJoin;
     private final SetAsideStore setAside;
     private final FaultHandler faultHandler;
@@ -54,7 +54,7 @@ public final class DataDirectoryReset {
             String version) {
         this.version = version;
         this.config = config;
-        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
+        this.dataDir = new DataDirectory(config.dataDirectory(), null);
         this.clusterJoin = clusterJoin;
         this.setAside = setAside;
         this.faultHandler = faultHandler;
@@ -74,93 +74,88 @@ public final class DataDirectoryReset {
     /**
      * Empties the directory on an operator's command.
      *
-     * @param previousMetadata the stored metadata from before the node left its cluster
+     * @param previous the stored metadata from before the node left its cluster
      */
-    public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previousMetadata) throws IOException {
-        List<SetAsideQueue> setAsideQueues = mode == MemberControl.ResetMode.SAVING
+    public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previous) throws IOException {
+        List<SetAsideQueue> queues = mode == MemberControl.ResetMode.SAVING
                 ? setAsideReplicas(
-                        readStoredMetadata().plus(previousMetadata),
+                        readStoredMetadata().plus(previous),
                         true,
                         "this node was reset, and may have had the only copy")
                 : List.of();
         clusterJoin.leave();
-        dataDirectory.reset(new SecureRandomness(), clock);
-        return setAsideQueues;
+        dataDir.reset(new SecureRandomness(), clock);
+        return queues;
     }
 
     /**
      * Sets all messages aside, so that the next start joins the given cluster as an empty node.
      *
-     * @param knownMetadata supplies queue names that the stored metadata may have lost
+     * @param known supplies queue names that the stored metadata may have lost
      */
-    void resetAndRejoin(Roster cluster, StoredMetadata knownMetadata, String reason) throws IOException {
-        StoredMetadata localMetadata = knownMetadata.image().isFormed()
-                ? knownMetadata.plus(readStoredMetadata())
-                : readStoredMetadata().plus(knownMetadata);
-        setAsideReplicas(localMetadata, false, reason);
-        long boot = NodeIdentity.readLast(dataDirectory.path())
-                .map(NodeIdentity::boot)
-                .orElse(0L);
+    void resetAndRejoin(Roster cluster, StoredMetadata known, String reason) throws IOException {
+        StoredMetadata metadata = known.image().isFormed()
+                ? known.plus(readStoredMetadata())
+                : readStoredMetadata().plus(known);
+        setAsideReplicas(metadata, false, reason);
+        long boot =
+                NodeIdentity.readLast(dataDir.path()).map(NodeIdentity::boot).orElse(0L);
         Path definitions = setAside.addFile(
                 "definitions-" + boot + ".json",
-                DefinitionsExport.toJson(localMetadata.image().definitions(), version));
+                DefinitionsExport.toJson(metadata.image().definitions(), version));
         LOG.warn(
                 "this node joins as an empty member, because {}. Its former definitions are in {}",
                 reason,
                 definitions);
-        dataDirectory.reset(new SecureRandomness(), clock);
+        dataDir.reset(new SecureRandomness(), clock);
         clusterJoin.enter(cluster, true);
     }
 
-    private List<SetAsideQueue> setAsideReplicas(
-            StoredMetadata localMetadata, boolean isRequestedByOperator, String reason) throws IOException {
-        if (!dataDirectory.hasJournal()) {
+    private List<SetAsideQueue> setAsideReplicas(StoredMetadata metadata, boolean isByOperator, String reason)
+            throws IOException {
+        if (!dataDir.hasJournal()) {
             return List.of();
         }
-        UUID storeId = NodeIdentity.readLast(dataDirectory.path())
-                .map(NodeIdentity::storeId)
-                .orElse(new UUID(0, 0));
-        ReplicaRetentionPolicy retention =
-                new ReplicaRetentionPolicy(localMetadata.image(), config.nodeName(), storeId);
-        List<SetAsideQueue> setAsideQueues = new ArrayList<>();
+        UUID storeId =
+                NodeIdentity.readLast(dataDir.path()).map(NodeIdentity::storeId).orElse(new UUID(0, 0));
+        ReplicaRetentionPolicy retention = new ReplicaRetentionPolicy(metadata.image(), config.nodeName(), storeId);
+        List<SetAsideQueue> queues = new ArrayList<>();
         try (DiskStallDetector stallDetector = new DiskStallDetector(config.diskDeadline(), clock);
-                FileJournal journal = dataDirectory.openJournal(clock, faultHandler, stallDetector)) {
+                FileJournal journal = dataDir.openJournal(clock, faultHandler, stallDetector)) {
             StoredReplicas replicas = new StoredReplicas(journal);
-            for (ReplicaRetentionPolicy.StoredReplica replica : replicas.list(localMetadata)) {
-                if (retention.verdictAtReset(replica, isRequestedByOperator)
-                        == ReplicaRetentionPolicy.Verdict.SET_ASIDE) {
-                    setAsideQueues.add(replicas.copyTo(setAside, replica, storeId, localMetadata, reason));
+            for (ReplicaRetentionPolicy.StoredReplica replica : replicas.list(metadata)) {
+                if (retention.verdictAtReset(replica, isByOperator) == ReplicaRetentionPolicy.Verdict.SET_ASIDE) {
+                    queues.add(replicas.copyTo(setAside, replica, storeId, metadata, reason));
                 }
             }
         } catch (UncheckedIOException e) {
             throw new IOException("cannot read the journal, so this node keeps its data: " + Causes.describe(e), e);
         }
-        return setAsideQueues;
+        return queues;
     }
 
     /**
      * Prepares the data directory for a broker restart.
      *
-     * @param knownMetadata see {@link #resetAndRejoin}
-     * @param messageCounts the number of messages in each journal stream
+     * @param known see {@link #resetAndRejoin}
+     * @param counts the number of messages in each journal stream
      */
-    public void prepareRestart(RestartReason restartReason, StoredMetadata knownMetadata, Map<Long, Long> messageCounts)
-            throws IOException {
-        MajorityReport survivor = restartReason.survivor();
+    public void prepareRestart(RestartReason reason, StoredMetadata known, Map<Long, Long> counts) throws IOException {
+        MajorityReport survivor = reason.survivor();
 
-        if (restartReason.isOutvoted()) {
-            resetAndRejoin(clusterJoin.storedRoster().orElseThrow(), knownMetadata, restartReason.description());
+        if (reason.isOutvoted()) {
+            resetAndRejoin(clusterJoin.storedRoster().orElseThrow(), known, reason.description());
         } else if (survivor == null) {
             return;
         } else if (survivor.storeId() == null && readStoredMetadata().image().node(config.nodeName()) != null) {
             throw new NodeRemovedException(survivor.node());
-        } else if (dataDirectory.files().hasDivergedFrom(survivor)) {
+        } else if (dataDir.files().hasDivergedFrom(survivor)) {
             resetAndRejoin(
                     clusterJoin.storedRoster().orElseThrow(),
-                    knownMetadata,
+                    known,
                     "it and " + survivor.node() + " were force-booted separately, and have diverged");
         } else {
-            ForceBoot.prepareRejoin(survivor, metadataSettings(), messageCounts);
+            ForceBoot.prepareRejoin(survivor, metadataSettings(), counts);
         }
     }
 }

@@ -51,14 +51,14 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ForceBootMonitor.class);
     private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     /** Delays the first request to a down member, because loading the HTTP client must not slow down a failover. */
-    private static final int CHECKS_BEFORE_CONTACTING_ABSENT = 2;
+    private static final int CONTACT_DELAY_CHECKS = 2;
 
     private final RatisMetadataStore store;
     private final RecoveredMessageCounts recoveredCounts;
     private final Roster initialRoster;
 
     private final MetadataSettings settings;
-    private final MajorityFinder majorityFinder;
+    private final MajorityFinder finder;
     private final CompletableFuture<RestartReason> leftBehind = new CompletableFuture<>();
     private volatile CompletableFuture<List<MajorityReport>> pendingQuery =
             CompletableFuture.completedFuture(List.of());
@@ -79,13 +79,13 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
             RecoveredMessageCounts recoveredCounts,
             Roster initialRoster,
             MetadataSettings settings,
-            MajorityFinder majorityFinder) {
+            MajorityFinder finder) {
         this.store = store;
         this.recoveredCounts = recoveredCounts;
         this.initialRoster = initialRoster;
 
         this.settings = settings;
-        this.majorityFinder = majorityFinder;
+        this.finder = finder;
     }
 
     public void start(FaultHandler faultHandler) {
@@ -125,7 +125,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 requesterNode == null ? null : requesterNode.storeId(),
                 requesterNode == null ? 0 : requesterNode.boot(),
                 ReplicaRef.allOnNode(requester, image),
-                ForceBoot.formerReplicas(settings.folder(), requester));
+                ForceBoot.formerReplicas(settings.dir(), requester));
     }
 
     /** Starts the replicas once the node has caught up. Runs on the startup thread. */
@@ -141,7 +141,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         settings.files().onCaughtUp();
         new ForcedStart(store, settings, aborted).run(nodeUp, recoveredCounts);
         settings.files().onBootRecorded(store.boot());
-        report = ForceBootReport.read(settings.folder());
+        report = ForceBootReport.read(settings.dir());
     }
 
     private long step() {
@@ -158,7 +158,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 updateMergeReport(current);
                 if (store.cluster().generation() > 0
                         && store.cluster().nodes().values().stream().allMatch(ClusterNode::isLive)) {
-                    ForceBoot.deleteSavedImages(settings.folder());
+                    ForceBoot.deleteSavedImages(settings.dir());
                 }
                 checkNotSplit();
             }
@@ -179,7 +179,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
             members.addAll(store.cluster().addresses().values());
         }
         CompletableFuture<List<MajorityReport>> responses =
-                majorityFinder.query(new Roster(initialRoster.clusterId(), members), excluded, isSufficient);
+                finder.query(new Roster(initialRoster.clusterId(), members), excluded, isSufficient);
         pendingQuery = responses;
         return responses.join();
     }
@@ -204,10 +204,10 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
             return;
         }
         int localGeneration = state.generation();
-        Predicate<MajorityReport> isSettledInSameGeneration =
+        Predicate<MajorityReport> isSettledPeer =
                 report -> report.generation() == localGeneration && report.isSettled();
-        List<MajorityReport> servingPeers = queryPeers(Set.of(), isSettledInSameGeneration);
-        if (servingPeers.stream().noneMatch(isSettledInSameGeneration)) {
+        List<MajorityReport> servingPeers = queryPeers(Set.of(), isSettledPeer);
+        if (servingPeers.stream().noneMatch(isSettledPeer)) {
             servingPeers.stream()
                     .filter(report -> report.generation() > localGeneration)
                     .max(Comparator.comparingInt(MajorityReport::generation)
@@ -225,13 +225,13 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         if (store.cluster().generation() == 0) {
             return;
         }
-        for (MajorityReport each : queryPeers(store.voters(), response -> false)) {
-            if (each.generation() < store.cluster().generation() && !each.isSettled() && report != null) {
+        for (MajorityReport peer : queryPeers(store.voters(), response -> false)) {
+            if (peer.generation() < store.cluster().generation() && !peer.isSettled() && report != null) {
                 continue; // that node is about to discover this one, and rejoin
             }
-            if (each.generation() != store.cluster().generation()
-                    || !each.voters().contains(store.localNode().value())) {
-                throw new IOException("force_boot has split the cluster: " + each.node()
+            if (peer.generation() != store.cluster().generation()
+                    || !peer.voters().contains(store.localNode().value())) {
+                throw new IOException("force_boot has split the cluster: " + peer.node()
                         + " serves without this node."
                         + " Both keep their data. Run only one of them, and see docs/operating/recovery.md");
             }
@@ -259,8 +259,8 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                 .filter(address -> !image.isLive(address.name()))
                 .toList();
         checksWithAbsentMembers = absent.isEmpty() ? 0 : checksWithAbsentMembers + 1;
-        if (checksWithAbsentMembers >= CHECKS_BEFORE_CONTACTING_ABSENT) {
-            majorityFinder.query(new Roster(initialRoster.clusterId(), absent), Set.of(), response -> false);
+        if (checksWithAbsentMembers >= CONTACT_DELAY_CHECKS) {
+            finder.query(new Roster(initialRoster.clusterId(), absent), Set.of(), response -> false);
         }
     }
 
@@ -279,22 +279,22 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
         if (!lines.equals(current.lines())) {
             ForceBootReport next = new ForceBootReport(List.copyOf(lines));
             report = next;
-            next.write(settings.folder());
+            next.write(settings.dir());
         }
     }
 
     private Line withMergeProgress(Line line) {
-        ReplicaRef replicaRef = line.queue();
-        QueuePlacement queue = store.cluster().placement(replicaRef.incarnation());
-        OptionalLong merged = recoveredCounts.mergedCount(replicaRef.replica());
+        ReplicaRef ref = line.queue();
+        QueuePlacement queue = store.cluster().placement(ref.incarnation());
+        OptionalLong merged = recoveredCounts.mergedCount(ref.replica());
         if (merged.isPresent()) {
-            return new Line(replicaRef, QueueOutcome.MERGED, line.storedMessages(), merged.getAsLong());
+            return new Line(ref, QueueOutcome.MERGED, line.storedMessages(), merged.getAsLong());
         }
-        if (queue == null || !ReplicaRef.of(queue, store.localNode()).equals(replicaRef)) {
-            return new Line(replicaRef, QueueOutcome.ABANDONED, line.storedMessages(), 0);
+        if (queue == null || !ReplicaRef.of(queue, store.localNode()).equals(ref)) {
+            return new Line(ref, QueueOutcome.ABANDONED, line.storedMessages(), 0);
         }
         return queue.isLedBy(store.localNode())
-                ? new Line(replicaRef, QueueOutcome.RESTORED, line.storedMessages(), line.storedMessages())
+                ? new Line(ref, QueueOutcome.RESTORED, line.storedMessages(), line.storedMessages())
                 : line;
     }
 

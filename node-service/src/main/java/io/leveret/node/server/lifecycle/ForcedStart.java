@@ -58,7 +58,7 @@ final class ForcedStart {
             nodeUp.run();
             return;
         }
-        ClusterImage previousImage = ForceBoot.saveInitialImage(settings.folder(), store.cluster());
+        ClusterImage previousImage = ForceBoot.saveInitialImage(settings.dir(), store.cluster());
         for (ClusterNode node : store.cluster().nodes().values()) {
             if (node.isLive() && !store.voters().contains(node.name())) {
                 propose(new ClusterCommand.NodeDown(node.name(), node.boot()));
@@ -74,28 +74,28 @@ final class ForcedStart {
             LOG.warn("forgetting node {}", node);
             propose(new ClusterCommand.ForgetNode(node));
         }
-        Map<Long, Long> messageCounts = recoveredCounts.recoveredCounts();
+        Map<Long, Long> counts = recoveredCounts.recoveredCounts();
         List<Line> lines = previousImage.placements().values().stream()
-                .map(placement -> reportLine(placement, messageCounts))
+                .map(placement -> reportLine(placement, counts))
                 .toList();
         lines.forEach(line -> LOG.warn("after force_boot: {}", line));
-        new ForceBootReport(lines).write(settings.folder());
+        new ForceBootReport(lines).write(settings.dir());
         settings.files().finishForcedBoot();
     }
 
-    private Line reportLine(QueuePlacement previousPlacement, Map<Long, Long> messageCounts) {
+    private Line reportLine(QueuePlacement previous, Map<Long, Long> counts) {
         NodeName self = store.localNode();
-        ReplicaRef replicaRef = ReplicaRef.of(previousPlacement, self);
-        if (store.cluster().placement(previousPlacement.incarnation()) == null) {
-            return new Line(replicaRef, QueueOutcome.DELETED, 0, 0);
+        ReplicaRef ref = ReplicaRef.of(previous, self);
+        if (store.cluster().placement(previous.incarnation()) == null) {
+            return new Line(ref, QueueOutcome.DELETED, 0, 0);
         }
-        if (previousPlacement.replica(self) == null) {
-            return new Line(replicaRef, QueueOutcome.UNAVAILABLE, 0, 0);
+        if (previous.replica(self) == null) {
+            return new Line(ref, QueueOutcome.UNAVAILABLE, 0, 0);
         }
-        long messages = messageCounts.getOrDefault(replicaRef.replica(), 0L);
-        boolean isComplete = previousPlacement.holders().contains(self)
-                && previousPlacement.abandoned().isEmpty();
-        return new Line(replicaRef, isComplete ? QueueOutcome.CONTINUED : QueueOutcome.INCOMPLETE, messages, messages);
+        long messages = counts.getOrDefault(ref.replica(), 0L);
+        boolean isComplete =
+                previous.holders().contains(self) && previous.abandoned().isEmpty();
+        return new Line(ref, isComplete ? QueueOutcome.CONTINUED : QueueOutcome.INCOMPLETE, messages, messages);
     }
 
     private void propose(ClusterCommand command) throws InterruptedException, ExecutionException {

@@ -40,9 +40,9 @@ public final class Maintenance implements MetadataListener {
     private final ClusterPlanner planner;
     private final SerialExecutor executor;
     /** Connections that are already closing. Skipped, so that an unresponsive client does not delay the rest. */
-    private final Set<String> closingConnections = new HashSet<>();
+    private final Set<String> closing = new HashSet<>();
 
-    private List<QueueName> previouslyLedQueues = List.of();
+    private List<QueueName> ledQueues = List.of();
     /** Null unless the node is draining. */
     private @Nullable Cancellable closeTimer;
 
@@ -80,30 +80,30 @@ public final class Maintenance implements MetadataListener {
     private void applyDrainState(ClusterImage image) {
         boolean isDraining = image.isDraining(store.localNode());
         if (isDraining && closeTimer == null) {
-            previouslyLedQueues = image.placements().values().stream()
+            ledQueues = image.placements().values().stream()
                     .filter(placement -> placement.isLedBy(store.localNode()))
                     .map(QueuePlacement::queue)
                     .toList();
             LOG.info(
                     "maintenance mode: draining {} queue leaders and {} connections",
-                    previouslyLedQueues.size(),
+                    ledQueues.size(),
                     connections.size());
             closeNextBatch();
         } else if (!isDraining && closeTimer != null) {
             LOG.info("this node is revived, and accepts clients");
             closeTimer.cancel();
             closeTimer = null;
-            closingConnections.clear();
-            planner.moveLeadersBack(previouslyLedQueues);
+            closing.clear();
+            planner.moveLeadersBack(ledQueues);
         }
     }
 
     private void closeNextBatch() {
         Set<String> batch = connections.connectionNames().stream()
-                .filter(each -> !closingConnections.contains(each))
+                .filter(name -> !closing.contains(name))
                 .limit(MAX_CLOSES_PER_TICK)
                 .collect(Collectors.toSet());
-        closingConnections.addAll(batch);
+        closing.addAll(batch);
         connections.closeConnections(batch, CLOSE_REASON);
         closeTimer = executor.schedule(this::closeNextBatch, TICK_NANOS);
     }

@@ -72,7 +72,7 @@ public final class MemberCommands implements MemberControl {
     private final ClusterJoin clusterJoin;
     private final DataDirectoryReset directoryReset;
     private final DataDirectoryCheck directoryCheck;
-    private final DataDirectory dataDirectory;
+    private final DataDirectory dataDir;
     private final NodeClock clock = new SystemClock();
 
     public MemberCommands(
@@ -90,7 +90,7 @@ public final class MemberCommands implements MemberControl {
         this.clusterJoin = clusterJoin;
         this.directoryReset = directoryReset;
         this.directoryCheck = directoryCheck;
-        this.dataDirectory = new DataDirectory(config.dataDirectory(), null);
+        this.dataDir = new DataDirectory(config.dataDirectory(), null);
     }
 
     /** See {@code NodeControl.forceBoot}. */
@@ -120,7 +120,7 @@ public final class MemberCommands implements MemberControl {
                     servingPeers.get(0).node() + " is still serving this cluster, so force_boot would cause a"
                             + " split brain. Start this node with start_app");
         }
-        dataDirectory.runWithLock(() -> ForceBoot.prepare(directoryReset.metadataSettings(), nodesToForget));
+        dataDir.runWithLock(() -> ForceBoot.prepare(directoryReset.metadataSettings(), nodesToForget));
     }
 
     @Override
@@ -145,7 +145,7 @@ public final class MemberCommands implements MemberControl {
             if (!hasData()) {
                 throw new IOException("this node has no data. Just start it under the new name");
             }
-            dataDirectory.runWithLock(() -> NodeRenamer.requestRename(directoryReset.metadataSettings(), newName));
+            dataDir.runWithLock(() -> NodeRenamer.requestRename(directoryReset.metadataSettings(), newName));
             return true;
         });
     }
@@ -209,12 +209,11 @@ public final class MemberCommands implements MemberControl {
             boolean hasOtherMembers = mode != ResetMode.FORCED
                     && hasData()
                     && clusterJoin.storedRoster().orElseThrow().members().size() > 1;
-            StoredMetadata previousMetadata = hasOtherMembers
-                    ? dataDirectory.callWithLock(directoryReset::readStoredMetadata)
-                    : StoredMetadata.NONE;
-            List<QueueName> lostQueues = hasOtherMembers ? leave() : List.of();
-            ResetResult result = new ResetResult(
-                    lostQueues, dataDirectory.callWithLock(() -> directoryReset.reset(mode, previousMetadata)));
+            StoredMetadata previous =
+                    hasOtherMembers ? dataDir.callWithLock(directoryReset::readStoredMetadata) : StoredMetadata.NONE;
+            List<QueueName> lost = hasOtherMembers ? leave() : List.of();
+            ResetResult result =
+                    new ResetResult(lost, dataDir.callWithLock(() -> directoryReset.reset(mode, previous)));
             LOG.info("this node was reset: it has no queues, and belongs to no cluster");
             return result;
         });
@@ -236,7 +235,7 @@ public final class MemberCommands implements MemberControl {
         long deadlineNanos = clock.nanoTime() + LEAVE_TIMEOUT.toNanos();
         state.markLeaving();
         try {
-            dataDirectory.runWithLock(() -> {
+            dataDir.runWithLock(() -> {
                 clusterJoin.claimDataDirectory();
                 directoryCheck.awaitStartForLeave(deadlineNanos);
             });
@@ -249,10 +248,10 @@ public final class MemberCommands implements MemberControl {
         // Throws if the peers have just rejected the log.
         hasData();
         while (true) {
-            Optional<List<QueueName>> lostQueues =
+            Optional<List<QueueName>> lost =
                     host.tryToLeave(Duration.ofNanos(Math.max(0, deadlineNanos - clock.nanoTime())));
-            if (lostQueues.isPresent()) {
-                return lostQueues.get();
+            if (lost.isPresent()) {
+                return lost.get();
             }
             LOG.warn(
                     "other nodes failed while this node was leaving, so it stays in the cluster until its queues are safe");
@@ -267,7 +266,7 @@ public final class MemberCommands implements MemberControl {
                 return Optional.empty();
             }
             ResetResult result = reset(mode);
-            dataDirectory.runWithLock(() -> clusterJoin.enter(cluster, true));
+            dataDir.runWithLock(() -> clusterJoin.enter(cluster, true));
             return Optional.of(result);
         });
     }
@@ -280,7 +279,7 @@ public final class MemberCommands implements MemberControl {
                 throw new IOException(
                         "this node is not a member of the cluster at " + controlAddress + ". Use join_cluster");
             }
-            dataDirectory.runWithLock(() -> clusterJoin.enter(cluster, false));
+            dataDir.runWithLock(() -> clusterJoin.enter(cluster, false));
             return true;
         });
     }

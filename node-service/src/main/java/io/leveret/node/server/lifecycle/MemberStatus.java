@@ -47,8 +47,8 @@ public final class MemberStatus {
         members.forEach(address -> controlAddresses.put(address.name(), address.control()));
     }
 
-    /** @param discoveryWaitReason the reason why the node has not found a cluster yet */
-    public KnownMembers knownMembers(String state, String version, String discoveryWaitReason) {
+    /** @param discoveryReason the reason why the node has not found a cluster yet */
+    public KnownMembers knownMembers(String state, String version, String discoveryReason) {
         NodeName name = config.nodeName();
         MemberView self = new MemberView(
                 name.value(),
@@ -59,7 +59,7 @@ public final class MemberStatus {
                 store == null ? null : store.boot(),
                 state,
                 image.isDraining(name),
-                waitReasons(state, discoveryWaitReason),
+                waitReasons(state, discoveryReason),
                 null);
         List<MemberView> others = Stream.of(controlAddresses.keySet(), roles.voters(), roles.learners())
                 .flatMap(names -> names.stream())
@@ -81,7 +81,7 @@ public final class MemberStatus {
                 node == null ? null : node.boot(),
                 null,
                 image.isDraining(name),
-                roles.learners().contains(name) ? List.of(catchUpWaitReason(name)) : List.of(),
+                roles.learners().contains(name) ? List.of(catchUpReason(name)) : List.of(),
                 null);
     }
 
@@ -96,24 +96,23 @@ public final class MemberStatus {
         return roles.learners().contains(name) ? "learner" : null;
     }
 
-    private List<String> waitReasons(String state, String discoveryWaitReason) {
+    private List<String> waitReasons(String state, String discoveryReason) {
         return switch (state) {
             case "stopped" -> List.of("start_app");
             case "waiting" -> List.of("the data directory, which another process has locked");
             case "stopping" -> List.of("other nodes to take over its queues");
-            case "starting" -> List.of(startupWaitReason(discoveryWaitReason));
-            case "leaving" -> List.of(leaveWaitReason());
-            case "paused" ->
-                List.of(roles.leader() == null ? majorityWaitReason() : "its disk, or the newest metadata");
-            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : runningWaitReasons();
+            case "starting" -> List.of(startupReason(discoveryReason));
+            case "leaving" -> List.of(leaveReason());
+            case "paused" -> List.of(roles.leader() == null ? majorityReason() : "its disk, or the newest metadata");
+            default -> config.isSafeMode() ? List.of("a restart without LEVERET_SAFE_MODE") : runningReasons();
         };
     }
 
-    private String startupWaitReason(String discoveryWaitReason) {
+    private String startupReason(String discoveryReason) {
         if (store == null) {
-            return discoveryWaitReason.isEmpty()
+            return discoveryReason.isEmpty()
                     ? "its data to be read"
-                    : roster == null ? "a cluster: " + discoveryWaitReason : discoveryWaitReason;
+                    : roster == null ? "a cluster: " + discoveryReason : discoveryReason;
         }
         if (roles.equals(RaftRoles.UNKNOWN)) {
             return "the nodes " + controlAddresses.keySet() + ": all to form a cluster, or a majority to let it join";
@@ -122,28 +121,28 @@ public final class MemberStatus {
             return "its queues and definitions to be loaded";
         }
         boolean isVoter = roles.voters().contains(config.nodeName());
-        return isVoter && roles.leader() == null ? majorityWaitReason() : catchUpWaitReason(config.nodeName());
+        return isVoter && roles.leader() == null ? majorityReason() : catchUpReason(config.nodeName());
     }
 
-    private String catchUpWaitReason(NodeName name) {
+    private String catchUpReason(NodeName name) {
         return "the metadata from the Raft leader" + (roles.learners().contains(name) ? ", to become a voter" : "");
     }
 
-    private String leaveWaitReason() {
+    private String leaveReason() {
         int queues = image.queuesDependingOn(config.nodeName()).size();
         if (roles.leader() == null) {
-            return majorityWaitReason();
+            return majorityReason();
         }
         return queues == 0
                 ? "its removal from the Raft voters"
                 : "other nodes to have " + queues + " of its queues in sync";
     }
 
-    private String majorityWaitReason() {
+    private String majorityReason() {
         return "a majority: " + Majority.of(roles.voters().size()) + " of " + roles.voters();
     }
 
-    private List<String> runningWaitReasons() {
+    private List<String> runningReasons() {
         NodeName name = config.nodeName();
         int leaderless = 0;
         int unsynchronised = 0;
@@ -156,7 +155,7 @@ public final class MemberStatus {
         }
         List<String> reasons = new ArrayList<>();
         if (roles.leader() == null) {
-            reasons.add(majorityWaitReason());
+            reasons.add(majorityReason());
         }
         if (leaderless > 0) {
             reasons.add("a leader for " + leaderless + " of its queues");

@@ -24,7 +24,7 @@ public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
         this(aborted, Duration.ofSeconds(30));
     }
 
-    public void await(CompletionStage<?> stage, Supplier<String> description)
+    public void await(CompletionStage<?> stage, Supplier<String> subject)
             throws InterruptedException, ExecutionException {
         CompletableFuture<?> completion = CompletableFuture.anyOf(aborted, stage.toCompletableFuture());
         for (long rounds = 1; ; rounds++) {
@@ -35,7 +35,7 @@ public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
                 LOG.warn(
                         "startup has waited {} s for {}",
                         interval.multipliedBy(rounds).toSeconds(),
-                        description.get());
+                        subject.get());
             }
         }
     }

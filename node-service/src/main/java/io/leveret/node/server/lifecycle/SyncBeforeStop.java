@@ -38,21 +38,19 @@ public final class SyncBeforeStop {
     }
 
     public void await(Duration timeout) throws InterruptedException {
-        long deadlineNanos = clock.nanoTime() + timeout.toNanos();
-        QueueName lastLoggedQueue = null;
+        long deadline = clock.nanoTime() + timeout.toNanos();
+        QueueName lastLogged = null;
         try {
-            for (QueueName queue = findQueueToAwait(deadlineNanos);
-                    queue != null;
-                    queue = findQueueToAwait(deadlineNanos)) {
-                if (clock.nanoTime() - deadlineNanos >= 0) {
+            for (QueueName queue = findQueueToAwait(deadline); queue != null; queue = findQueueToAwait(deadline)) {
+                if (clock.nanoTime() - deadline >= 0) {
                     LOG.warn(
                             "stopping although no mirror of queue {} is in sync: LEVERET_STOP_SYNC_SECONDS has elapsed",
                             queue);
                     return;
                 }
-                if (!queue.equals(lastLoggedQueue)) {
+                if (!queue.equals(lastLogged)) {
                     LOG.info("shutdown waits until a mirror of {} is in sync", queue);
-                    lastLoggedQueue = queue;
+                    lastLogged = queue;
                 }
                 Pause.sleepMillis(POLL_MILLIS);
             }
@@ -62,7 +60,7 @@ public final class SyncBeforeStop {
     }
 
     /** Returns a queue whose synchronisation should delay the stop, or null. */
-    private @Nullable QueueName findQueueToAwait(long deadlineNanos)
+    private @Nullable QueueName findQueueToAwait(long deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (!store.hasMajority()) {
             return null;
@@ -74,18 +72,17 @@ public final class SyncBeforeStop {
             QueueName queue = condition.placement().queue();
             if (condition.placement().isLedBy(self)
                     && condition.hasLiveMirror()
-                    && (condition.isSyncAutomatic() || isSynchronising(queue, deadlineNanos))) {
+                    && (condition.isSyncAutomatic() || isSynchronising(queue, deadline))) {
                 return queue;
             }
         }
         return null;
     }
 
-    private boolean isSynchronising(QueueName queue, long deadlineNanos)
+    private boolean isSynchronising(QueueName queue, long deadline)
             throws InterruptedException, ExecutionException, TimeoutException {
-        ReplicationStatus status = replicas.status(queue)
-                .toCompletableFuture()
-                .get(deadlineNanos - clock.nanoTime(), TimeUnit.NANOSECONDS);
+        ReplicationStatus status =
+                replicas.status(queue).toCompletableFuture().get(deadline - clock.nanoTime(), TimeUnit.NANOSECONDS);
         return status != null && status.mirrors().stream().anyMatch(ReplicationStatus.Mirror::isSynchronising);
     }
 }

@@ -25,15 +25,15 @@ enum VoteEligibility {
      *
      * @param reports the reports of the peers that have metadata of this cluster
      * @param generation the cluster generation of the local data directory
-     * @param voterCount the number of voters in the local log, including this node
+     * @param voters the number of voters in the local log, including this node
      */
     static VoteEligibility of(
-            Collection<PeerStartupReport> reports, int generation, ProgressMark localProgress, int voterCount) {
+            Collection<PeerStartupReport> reports, int generation, ProgressMark progress, int voters) {
         VoteEligibility combined = reports.stream()
-                .map(report -> fromReport(report, generation, localProgress))
+                .map(report -> fromReport(report, generation, progress))
                 .min(Comparator.naturalOrder())
                 .orElse(UNDECIDED);
-        return combined == UNDECIDED && reports.size() + 1 >= Majority.of(voterCount) ? UNOPPOSED : combined;
+        return combined == UNDECIDED && reports.size() + 1 >= Majority.of(voters) ? UNOPPOSED : combined;
     }
 
     boolean isObjection() {
@@ -41,7 +41,7 @@ enum VoteEligibility {
     }
 
     /** Returns the verdict for a single peer's report. */
-    static VoteEligibility fromReport(PeerStartupReport peer, int generation, ProgressMark localProgress) {
+    static VoteEligibility fromReport(PeerStartupReport peer, int generation, ProgressMark progress) {
         boolean isServing = peer.state() == State.SERVING;
         if (isServing && !peer.isMember() && peer.generation() >= generation) {
             return FORGOTTEN;
@@ -49,7 +49,7 @@ enum VoteEligibility {
         // Across generations, {@link ForceBootMonitor} decides who rejoins. A member loses its vote when an empty node
         // replaces it.
         if (peer.generation() == generation
-                && (peer.seen().compareTo(localProgress) > 0 || (isServing && !peer.isVoter()))) {
+                && (peer.seen().compareTo(progress) > 0 || (isServing && !peer.isVoter()))) {
             return STALE;
         }
         return isServing ? ADMITTED : peer.state() == State.WAITING ? UNOPPOSED : UNDECIDED;

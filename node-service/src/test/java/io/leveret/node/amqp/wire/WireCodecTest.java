@@ -172,8 +172,7 @@ class WireCodecTest {
                     // Sizes are mostly left alone, because otherwise hardly any frame would be read to its end.
                     int at = random.nextInt(8) == 0
                             ? random.nextInt(in.readableBytes())
-                            : FrameType.FRAME_HEADER_BYTES
-                                    + random.nextInt(in.readableBytes() - FrameType.OVERHEAD_BYTES);
+                            : FrameType.HEADER_BYTES + random.nextInt(in.readableBytes() - FrameType.OVERHEAD_BYTES);
                     in.setByte(at, random.nextInt(256));
                 }
             }

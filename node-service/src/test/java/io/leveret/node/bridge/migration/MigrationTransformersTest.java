@@ -21,7 +21,7 @@ class MigrationTransformersTest {
                 .headers(Map.of("CC", List.of("copy"), "kept", 1))
                 .text(Property.USER_ID, "shop")
                 .toBytes();
-        Message moved = MigrationTransformers.forReverseMigration("orders").transform(taken(header), 0);
+        Message moved = MigrationTransformers.reverse("orders").transform(taken(header), 0);
         assertThat(moved).isNotNull();
         assertThat(moved.exchange()).isEmpty();
         assertThat(moved.routingKey()).isEqualTo("orders");

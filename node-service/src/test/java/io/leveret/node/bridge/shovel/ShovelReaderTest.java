@@ -54,7 +54,7 @@ class ShovelReaderTest {
         ShovelDefinition shovel = ShovelReader.read(parameter(value));
         assertThat(shovel.source().prefetch()).isEqualTo(100);
         assertThat(shovel.source().messageLimit()).isEqualTo(SourceSettings.QUEUE_LENGTH);
-        assertThat(shovel.publishOptions().addsForwardHeaders()).isTrue();
+        assertThat(shovel.options().addsForwardHeaders()).isTrue();
     }
 
     @Test

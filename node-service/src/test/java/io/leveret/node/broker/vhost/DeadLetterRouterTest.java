@@ -298,7 +298,7 @@ class DeadLetterRouterTest {
         declare("s", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "target"));
         DeadLetterSink sink = sink("s");
         die(sink, message("s", Map.of(), null), Reason.REJECTED);
-        assertThat(last().origin()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
+        assertThat(last().publishId()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
         assertThat(timers).isEmpty();
         sink.onSettled(IdRangeSet.range(1, 1, 5), new MessageId(1, 6));
         timers.remove(0).run();
@@ -339,7 +339,7 @@ class DeadLetterRouterTest {
         timers.remove(0).run();
         assertThat(committed).hasSize(1);
         assertThat(timers).isEmpty();
-        assertThat(last().origin()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
+        assertThat(last().publishId()).isEqualTo(PublishId.ofDeadLetter(7, new MessageId(1, 1)));
     }
 
     @Test

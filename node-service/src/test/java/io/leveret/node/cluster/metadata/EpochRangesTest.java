@@ -56,7 +56,7 @@ class EpochRangesTest {
                 .withSource(List.of("amqp://a"))
                 .withUsers(List.of("u"))
                 .with(new VhostReplicationState.Pair("p", 2))
-                .with(new VhostReplicationState.ReplicationProgress(3, activeBase, 5, 6))
+                .with(new VhostReplicationState.Progress(3, activeBase, 5, 6))
                 .withEpochBase(EpochRanges.requiredPassiveBase(image, VHOST, activeBase, 5))
                 .nextRevision();
         apply(new ClusterCommand.Define(new DefinitionChange.SetReplication(VHOST, next)));

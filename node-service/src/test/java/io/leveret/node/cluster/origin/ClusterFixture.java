@@ -66,7 +66,7 @@ final class ClusterFixture implements AutoCloseable {
     final SharedMetadata metadata = new SharedMetadata();
     final Queue<String> faults = new ConcurrentLinkedQueue<>();
     private final Map<NodeName, Member> members = new HashMap<>();
-    private final Path folder;
+    private final Path root;
     private final JournalSettings journalSettings;
     private final long bodyBytesMax;
     long tickMillis;
@@ -91,7 +91,7 @@ final class ClusterFixture implements AutoCloseable {
             throws IOException {
         LoggedErrors.watch();
         this.tickMillis = tickMillis;
-        this.folder = directory;
+        this.root = directory;
         this.bodyBytesMax = bodyBytesMax;
         this.journalSettings = journalSettings;
         metadata.apply(new ClusterCommand.Form(
@@ -145,7 +145,7 @@ final class ClusterFixture implements AutoCloseable {
 
         /** Completes a start after {@link #open}: the node is announced to the others. */
         CompletableFuture<Void> serve() throws IOException {
-            replicas.applyRetention(StoredMetadata.NONE, false, new SetAsideStore(folder, new SystemClock()));
+            replicas.applyRetention(StoredMetadata.NONE, false, new SetAsideStore(root, new SystemClock()));
             port = transport.start();
             introduce();
             return replicas.start().toCompletableFuture();
@@ -166,7 +166,7 @@ final class ClusterFixture implements AutoCloseable {
             SystemClock clock = new SystemClock();
             deadline = new DiskStallDetector(Duration.ofSeconds(1), clock);
             disk = HangingFiles.open(
-                    folder.resolve(name.value()),
+                    root.resolve(name.value()),
                     journalSettings,
                     clock,
                     (what, cause) -> faults.add(name + ": " + what),

@@ -136,7 +136,7 @@ class RemoteFrameTest {
             case 0 -> RemoteFrame.readMessage(in);
             case 1 -> RemoteFrame.readSubscribeRequest(in);
             case 2 -> RemoteFrame.readSettlement(in);
-            default -> RemoteFrame.text(in);
+            default -> RemoteFrame.readString(in);
         }
     }
 }

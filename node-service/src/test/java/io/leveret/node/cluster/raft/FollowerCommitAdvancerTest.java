@@ -53,7 +53,7 @@ class FollowerCommitAdvancerTest extends MetadataStores {
             commits.step(link.division(), 0, reads, 0);
             await().until(() -> link.division().getInfo().getLastAppliedIndex() == 0);
             assertThat(same).isNotDone();
-            commits.applied(new LogPosition(0, 2, 0));
+            commits.onApplied(new LogPosition(0, 2, 0));
             assertThat(same).isDone();
             assertThat(foreign).isNotDone();
             assertThat(later).isNotDone();

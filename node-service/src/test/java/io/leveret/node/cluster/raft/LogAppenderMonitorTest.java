@@ -50,7 +50,7 @@ class LogAppenderMonitorTest extends MetadataStores {
         FileTree.delete(snapshots);
         FileTree.createDirectories(snapshots);
         await().until(() -> get(leader.raft().removeVoter(RaftPeerId.valueOf(away))));
-        settings(away).files().writeEntry(MemberState.JoinState.EMPTY);
+        settings(away).files().writeJoinState(MemberState.JoinState.EMPTY);
 
         get(start(away));
 

@@ -82,7 +82,7 @@ class MemberCrashTest {
 
     /** As {@link GroupFormation} and Ratis do it. @param name tells this log from others */
     private static void beginLog(Path data, JoinState how, String name) throws IOException {
-        MemberFiles.forDataDirectory(data).writeEntry(how);
+        MemberFiles.forDataDirectory(data).writeJoinState(how);
         Path group = Files.createDirectory(group(data));
         Files.writeString(group.resolve("name"), name);
         Files.createDirectory(group.resolve("current"));
@@ -153,7 +153,7 @@ class MemberCrashTest {
                 directory -> {
                     MemberFiles.forDataDirectory(directory).enter(CLUSTER, true);
                     beginLog(directory, JoinState.EMPTY, "own");
-                    MemberFiles.forDataDirectory(directory).writeEntry(JoinState.JOINED);
+                    MemberFiles.forDataDirectory(directory).writeJoinState(JoinState.JOINED);
                 },
                 NEW,
                 JOINING,
@@ -220,7 +220,7 @@ class MemberCrashTest {
         CrashPoints.Change catchUp = directory -> {
             MemberFiles.forDataDirectory(directory).retireLog(group(directory));
             beginLog(directory, JoinState.EMPTY, "new");
-            MemberFiles.forDataDirectory(directory).writeEntry(JoinState.JOINED);
+            MemberFiles.forDataDirectory(directory).writeJoinState(JoinState.JOINED);
             MemberFiles.forDataDirectory(directory).onCaughtUp();
         };
         for (Path each : crash(catchUp, VOTER, RETURNING, LEARNER, VOTER)) {

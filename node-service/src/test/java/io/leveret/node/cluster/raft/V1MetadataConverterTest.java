@@ -31,7 +31,7 @@ class V1MetadataConverterTest {
     void unpack() throws IOException {
         StoredNode.unpack("format-1-mirrored-metadata.zip", directory.resolve("old"));
         group = settings("old").groupDirectory(0);
-        Files.move(MetadataDirectory.listGroups(settings("old").folder()).get(0), group);
+        Files.move(MetadataDirectory.listGroups(settings("old").dir()).get(0), group);
     }
 
     private MetadataSettings settings(String data) {
@@ -63,10 +63,10 @@ class V1MetadataConverterTest {
     @Test
     void aLogWithoutASnapshotIsRecognisedUntilItIsConverted() throws IOException {
         FileTree.delete(group.resolve("sm"));
-        assertThat(V1MetadataConverter.containsV1Metadata(settings("old").folder()))
+        assertThat(V1MetadataConverter.containsV1Metadata(settings("old").dir()))
                 .isTrue();
         V1MetadataConverter.convert(settings("old"), settings("new"));
-        assertThat(V1MetadataConverter.containsV1Metadata(settings("new").folder()))
+        assertThat(V1MetadataConverter.containsV1Metadata(settings("new").dir()))
                 .isFalse();
     }
 }

@@ -55,6 +55,6 @@ class PolicyFrameTest {
 
     private static PolicyDefinition policy(String fields) {
         String json = "{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}" + fields + "}";
-        return PolicyResource.parseDefinition(new VhostName("/"), "p", JSON.readTree(json), false);
+        return PolicyResource.parse(new VhostName("/"), "p", JSON.readTree(json), false);
     }
 }

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates and authorizes through an HTTP service, using RabbitMQ's four requests. A response that is neither
  * allow nor deny counts as an outage. Error messages never quote a response, because it may echo the password.
- * Thread-safe. Bound: {@value #MAX_IN_FLIGHT_REQUESTS} requests in flight.
+ * Thread-safe. Bound: {@value #MAX_IN_FLIGHT} requests in flight.
  */
 public final class HttpBackend implements AuthBackend {
-    static final int MAX_IN_FLIGHT_REQUESTS = 32;
+    static final int MAX_IN_FLIGHT = 32;
     static final int MAX_BODY_BYTES = 16 << 10;
 
     private static final Set<Integer> SUCCESS_STATUSES = Set.of(200, 201);
@@ -47,7 +47,7 @@ public final class HttpBackend implements AuthBackend {
     private final HttpSettings settings;
     private final LongSupplier currentTimeMillis;
     private final WebClient client;
-    private final BackendWorkers workers = new BackendWorkers(HTTP, "auth-http", MAX_IN_FLIGHT_REQUESTS);
+    private final BackendWorkers workers = new BackendWorkers(HTTP, "auth-http", MAX_IN_FLIGHT);
 
     public HttpBackend(HttpSettings settings, LongSupplier currentTimeMillis) {
         this.settings = settings;
@@ -86,7 +86,7 @@ public final class HttpBackend implements AuthBackend {
         if (password != null) {
             form.add("password", password);
         }
-        return sendRequest(settings.user(), form).thenApply(response -> {
+        return send(settings.user(), form).thenApply(response -> {
             if (LOGIN_REFUSED_STATUSES.contains(response.status())) {
                 return new LoginResult.Refused(settings.user() + " returned HTTP " + response.status());
             }
@@ -94,7 +94,7 @@ public final class HttpBackend implements AuthBackend {
             if (DENY.matcher(body).matches()) {
                 return new LoginResult.Refused(settings.user() + " returned deny");
             } else if (!ALLOW_WITH_TAGS.matcher(body).matches()) {
-                throw invalidResponseError(settings.user(), body);
+                throw invalidResponse(settings.user(), body);
             }
             notes.accept(settings.user() + " returned allow");
             List<String> tags = grantsTags ? parseTags(body, notes) : List.of();
@@ -109,7 +109,7 @@ public final class HttpBackend implements AuthBackend {
         }
         return Stream.of(body.split(" +"))
                 .skip(1)
-                .filter(each -> each.chars().noneMatch(Character::isISOControl))
+                .filter(tag -> tag.chars().noneMatch(Character::isISOControl))
                 .distinct()
                 .toList();
     }
@@ -118,48 +118,48 @@ public final class HttpBackend implements AuthBackend {
     public Authorizer authorizerFor(Account account) {
         return new Authorizer() {
             @Override
-            public @Nullable Boolean checkLocally(AccessCheck accessCheck) {
+            public @Nullable Boolean checkLocally(AccessCheck check) {
                 return null;
             }
 
             @Override
-            public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
-                return checkAccess(account, accessCheck, notes);
+            public CompletionStage<Boolean> checkRemotely(AccessCheck check, Consumer<String> notes) {
+                return checkAccess(account, check, notes);
             }
         };
     }
 
-    private CompletionStage<Boolean> checkAccess(Account account, AccessCheck accessCheck, Consumer<String> notes) {
-        WebAddress address = switch (accessCheck.kind()) {
+    private CompletionStage<Boolean> checkAccess(Account account, AccessCheck check, Consumer<String> notes) {
+        WebAddress address = switch (check.kind()) {
             case VHOST -> settings.vhost();
             case QUEUE, EXCHANGE -> settings.resource();
             case TOPIC -> settings.topic();
         };
-        return sendRequest(address, buildForm(account, accessCheck)).thenApply(response -> {
+        return send(address, buildForm(account, check)).thenApply(response -> {
             String body = normalizedBody(address, response);
             boolean isAllowed = body.equals("allow");
             if (!isAllowed && !DENY.matcher(body).matches()) {
-                throw invalidResponseError(address, body);
+                throw invalidResponse(address, body);
             }
             notes.accept(address + " returned " + (isAllowed ? "allow" : "deny"));
             return isAllowed;
         });
     }
 
-    private static Form buildForm(Account account, AccessCheck accessCheck) {
+    private static Form buildForm(Account account, AccessCheck check) {
         String user = account.name().value();
-        String vhost = accessCheck.vhost().value();
+        String vhost = check.vhost().value();
         Form form = new Form("username", user).add("vhost", vhost);
-        if (accessCheck.kind() == AccessCheck.Kind.VHOST) {
-            form.add("ip", accessCheck.peerHost());
+        if (check.kind() == AccessCheck.Kind.VHOST) {
+            form.add("ip", check.peerHost());
         } else {
-            form.add("resource", accessCheck.kind().lowerCaseName())
-                    .add("name", accessCheck.name())
-                    .add("permission", accessCheck.permission().lowerCaseName());
+            form.add("resource", check.kind().lowerCaseName())
+                    .add("name", check.name())
+                    .add("permission", check.permission().lowerCaseName());
         }
         form.add("tags", String.join(" ", account.tags()));
-        if (accessCheck.kind() == AccessCheck.Kind.TOPIC) {
-            form.add("routing_key", accessCheck.routingKey())
+        if (check.kind() == AccessCheck.Kind.TOPIC) {
+            form.add("routing_key", check.routingKey())
                     .add("variable_map.username", user)
                     .add("variable_map.vhost", vhost);
         }
@@ -169,7 +169,7 @@ public final class HttpBackend implements AuthBackend {
     /** Sends empty parameters instead of omitting them, because many services log an error for a missing one. */
     @Override
     public CompletionStage<Void> probe() {
-        return sendRequest(settings.user(), new Form("username", "").add("password", ""))
+        return send(settings.user(), new Form("username", "").add("password", ""))
                 .thenAccept(response -> {
                     if (OUTAGE_STATUSES.contains(response.status())) {
                         throw statusError(settings.user(), response);
@@ -177,14 +177,13 @@ public final class HttpBackend implements AuthBackend {
                 });
     }
 
-    private CompletionStage<Response> sendRequest(WebAddress address, Form form) {
+    private CompletionStage<Response> send(WebAddress address, Form form) {
         long queuedAtMillis = currentTimeMillis.getAsLong();
         return workers.supply(() -> {
             // The caller has already timed out. Skipping the request helps a slow service to clear its backlog.
             if (currentTimeMillis.getAsLong() - queuedAtMillis > timeout().toMillis()) {
                 throw new BackendUnavailableException(
-                        HTTP,
-                        "the request to " + address + " timed out behind " + MAX_IN_FLIGHT_REQUESTS + " open ones");
+                        HTTP, "the request to " + address + " timed out behind " + MAX_IN_FLIGHT + " open ones");
             }
             return settings.isPost() ? client.post(address, form.encoded()) : client.get(address, form.encoded());
         });
@@ -202,7 +201,7 @@ public final class HttpBackend implements AuthBackend {
         return new BackendUnavailableException(HTTP, "HTTP " + response.status() + " from " + address);
     }
 
-    private static BackendUnavailableException invalidResponseError(WebAddress address, String body) {
+    private static BackendUnavailableException invalidResponse(WebAddress address, String body) {
         return new BackendUnavailableException(
                 HTTP,
                 address + " returned neither allow nor deny"

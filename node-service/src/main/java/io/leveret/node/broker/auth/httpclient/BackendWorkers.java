@@ -22,7 +22,7 @@ public final class BackendWorkers implements AutoCloseable {
     public <T> CompletableFuture<T> supply(Supplier<T> task) {
         try {
             return CompletableFuture.supplyAsync(task, pool);
-        } catch (RejectedExecutionException queueFull) {
+        } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new BackendUnavailableException(backend, MAX_QUEUED_TASKS + " requests are waiting already"));
         }

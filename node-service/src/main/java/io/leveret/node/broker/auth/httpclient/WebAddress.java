@@ -25,7 +25,7 @@ public final class WebAddress {
                     && url.getRef() == null) {
                 return new WebAddress(url);
             }
-        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException invalid) {
+        } catch (URISyntaxException | MalformedURLException | IllegalArgumentException e) {
             // Not chained, because their messages contain the URL.
         }
         throw new IllegalArgumentException("invalid URL (expected one such as https://host:8443/path)");

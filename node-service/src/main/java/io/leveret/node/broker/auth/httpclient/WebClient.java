@@ -69,7 +69,7 @@ public final class WebClient {
 
     private Response send(WebAddress address, @Nullable String form) {
         try {
-            return sendWithDeadline(address, open(address), form);
+            return execute(address, open(address), form);
         } catch (IOException e) {
             // Remove the query, because some JDK messages contain the whole URL.
             throw new BackendUnavailableException(
@@ -78,8 +78,7 @@ public final class WebClient {
     }
 
     @SuppressWarnings("IllegalCatch") // the JDK may throw anything when another thread disconnects
-    private Response sendWithDeadline(WebAddress address, HttpURLConnection request, @Nullable String form)
-            throws IOException {
+    private Response execute(WebAddress address, HttpURLConnection request, @Nullable String form) throws IOException {
         Duration timeout = connectTimeout.plus(readTimeout);
         // A disconnect would block while the body is being read, so the reader checks the deadline itself.
         AtomicBoolean awaitsHeaders = new AtomicBoolean(true);
@@ -139,8 +138,8 @@ public final class WebClient {
 
     private HttpURLConnection open(WebAddress address) throws IOException {
         HttpURLConnection request = (HttpURLConnection) address.url().openConnection();
-        if (request instanceof HttpsURLConnection httpsRequest) {
-            tlsConfigurer.accept(httpsRequest);
+        if (request instanceof HttpsURLConnection https) {
+            tlsConfigurer.accept(https);
         }
         request.setInstanceFollowRedirects(false);
         request.setConnectTimeout((int) connectTimeout.toMillis());

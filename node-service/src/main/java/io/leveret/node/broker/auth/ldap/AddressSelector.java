@@ -7,30 +7,30 @@ import java.util.List;
 
 /**
  * Decides in which order the addresses of a host name are tried. An Active Directory domain has one address per
- * controller, and DNS shuffles them. Thread-safe. Bound: {@link #MAX_FAILED_ADDRESSES} addresses.
+ * controller, and DNS shuffles them. Thread-safe. Bound: {@link #MAX_FAILED} addresses.
  */
 final class AddressSelector {
     /** Maximum number of addresses per connection attempt. They share a single timeout. */
     private static final int MAX_CANDIDATES = 3;
 
-    private static final int MAX_FAILED_ADDRESSES = 256;
+    private static final int MAX_FAILED = 256;
 
     /** Failed addresses, with the most recent failure last. */
-    private final List<InetAddress> failedAddresses = new ArrayList<>();
+    private final List<InetAddress> failed = new ArrayList<>();
 
     /** Returns the addresses to try: first those that have never failed, then those that failed longest ago. */
     synchronized List<InetAddress> candidates(List<InetAddress> addresses) {
         return addresses.stream()
-                .sorted(Comparator.comparingInt(failedAddresses::indexOf))
+                .sorted(Comparator.comparingInt(failed::indexOf))
                 .limit(MAX_CANDIDATES)
                 .toList();
     }
 
     synchronized void markFailed(InetAddress address) {
-        failedAddresses.remove(address);
-        failedAddresses.add(address);
-        if (failedAddresses.size() > MAX_FAILED_ADDRESSES) {
-            failedAddresses.remove(0);
+        failed.remove(address);
+        failed.add(address);
+        if (failed.size() > MAX_FAILED) {
+            failed.remove(0);
         }
     }
 }

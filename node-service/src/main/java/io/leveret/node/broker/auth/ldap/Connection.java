@@ -65,17 +65,17 @@ final class Connection implements Directory {
     }
 
     /** @throws RejectedException if the server refuses the bind, unless it is anonymous */
-    void bind(Identity bindIdentity) throws RejectedException {
+    void bind(Identity target) throws RejectedException {
         // A failed bind leaves the connection anonymous.
         identity = Identity.ANONYMOUS;
         try {
-            ldap.bind(new SimpleBindRequest(bindIdentity.name(), bindIdentity.passwordBytes()));
-            identity = bindIdentity;
+            ldap.bind(new SimpleBindRequest(target.name(), target.passwordBytes()));
+            identity = target;
         } catch (LDAPException e) {
             RejectedException rejection = toRejection(e);
-            if (bindIdentity.isUser()) {
-                throw new RejectedException("the bind as " + bindIdentity + " failed: " + rejection.reason());
-            } else if (bindIdentity.isService()) {
+            if (target.isUser()) {
+                throw new RejectedException("the bind as " + target + " failed: " + rejection.reason());
+            } else if (target.isService()) {
                 throw rejection;
             }
         }
@@ -85,7 +85,7 @@ final class Connection implements Directory {
     public SearchMatches search(String base, Depth depth, String attribute, List<String> values)
             throws RejectedException {
         List<Filter> filters = values.stream()
-                .map(each -> Filter.createEqualityFilter(attribute, each))
+                .map(value -> Filter.createEqualityFilter(attribute, value))
                 .toList();
         SearchResult result = search(
                 base,
@@ -102,8 +102,8 @@ final class Connection implements Directory {
         SearchResult result = search(dn, depth, Filter.createPresenceFilter("objectClass"), attribute);
         Map<String, List<String>> values = new LinkedHashMap<>();
         for (SearchResultEntry entry : result.getSearchEntries()) {
-            for (Attribute each : entry.getAttributes()) {
-                values.put(each.getName(), List.of(each.getValues()));
+            for (Attribute found : entry.getAttributes()) {
+                values.put(found.getName(), List.of(found.getValues()));
             }
             if (!values.isEmpty()) {
                 return values;
@@ -147,9 +147,9 @@ final class Connection implements Directory {
      * Converts an exception to a server failure. Describes the cause itself, because the library's messages include the
      * request and the library version.
      */
-    ServerFailedException toServerFailure(Exception thrown) {
+    ServerFailedException toServerFailure(Exception error) {
         IOException ioCause = null;
-        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof SocketTimeoutException
                     || (cause instanceof LDAPException e && e.getResultCode().equals(ResultCode.TIMEOUT))) {
                 return new ServerFailedException(Causes.timedOut("the request", timeout), true);
@@ -157,13 +157,13 @@ final class Connection implements Directory {
                 ioCause = ioCause == null ? inner : ioCause;
             }
         }
-        return new ServerFailedException(describe(thrown, ioCause), false);
+        return new ServerFailedException(describe(error, ioCause), false);
     }
 
-    private static String describe(Exception thrown, @Nullable IOException cause) {
-        return cause == null && thrown instanceof LDAPException e
+    private static String describe(Exception error, @Nullable IOException cause) {
+        return cause == null && error instanceof LDAPException e
                 ? formatResult(e)
-                : Causes.describe(cause == null ? thrown : cause);
+                : Causes.describe(cause == null ? error : cause);
     }
 
     /**

@@ -27,7 +27,7 @@ final class Connector {
 
     private final ServerSettings settings;
     private final int timeoutMillis;
-    private final AddressSelector addressSelector = new AddressSelector();
+    private final AddressSelector selector = new AddressSelector();
 
     Connector(ServerSettings settings) {
         this.settings = settings;
@@ -38,7 +38,7 @@ final class Connector {
     Connection open(String host) {
         Socket rawSocket;
         try {
-            rawSocket = connect(addressSelector.candidates(List.of(InetAddress.getAllByName(host))));
+            rawSocket = connect(selector.candidates(List.of(InetAddress.getAllByName(host))));
         } catch (IOException e) {
             throw new ServerFailedException(Causes.describe(e), false);
         }
@@ -67,7 +67,7 @@ final class Connector {
 
     /** Records a failure, so that new connections prefer the host's other addresses. */
     void markFailed(InetAddress address) {
-        addressSelector.markFailed(address);
+        selector.markFailed(address);
     }
 
     private Socket connect(List<InetAddress> addresses) throws IOException {
@@ -127,16 +127,16 @@ final class Connector {
      * Erlang only accepts a wildcard in an alternative name if configured to.
      */
     private static boolean matchesOnlyByWildcard(SSLSession session, String name) throws SSLException {
-        Collection<List<?>> alternativeNames;
+        Collection<List<?>> altNames;
         try {
-            alternativeNames = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
+            altNames = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
         } catch (CertificateParsingException e) {
             throw new SSLException(e);
         }
-        List<String> names = Objects.requireNonNullElse(alternativeNames, List.<List<?>>of()).stream()
-                .map(each -> String.valueOf(each.get(1)))
+        List<String> names = Objects.requireNonNullElse(altNames, List.<List<?>>of()).stream()
+                .map(altName -> String.valueOf(altName.get(1)))
                 .toList();
-        return names.stream().anyMatch(each -> each.contains("*"))
+        return names.stream().anyMatch(altName -> altName.contains("*"))
                 && names.stream().noneMatch(name::equalsIgnoreCase);
     }
 

@@ -32,33 +32,32 @@ final class LdapAuthorizer implements Authorizer {
     }
 
     @Override
-    public @Nullable Boolean checkLocally(AccessCheck accessCheck) {
-        Outcome outcome = evaluateOffline(accessCheck, false);
+    public @Nullable Boolean checkLocally(AccessCheck check) {
+        Outcome outcome = evaluateOffline(check, false);
         return outcome == Outcome.UNKNOWN ? null : Boolean.valueOf(outcome == Outcome.YES);
     }
 
-    private Outcome evaluateOffline(AccessCheck accessCheck, boolean isAnyName) {
-        return queries.queryFor(accessCheck)
-                .evaluate(new QueryContext(new Variables(user, dn, accessCheck, isAnyName), null, note -> {}));
+    private Outcome evaluateOffline(AccessCheck check, boolean isAnyName) {
+        return queries.queryFor(check)
+                .evaluate(new QueryContext(new Variables(user, dn, check, isAnyName), null, note -> {}));
     }
 
     @Override
-    public CompletionStage<Boolean> checkRemotely(AccessCheck accessCheck, Consumer<String> notes) {
-        Identity bindIdentity = searchAccount;
-        if (bindIdentity == null) {
-            return CompletableFuture.completedFuture(evaluateOffline(accessCheck, false) == Outcome.YES);
+    public CompletionStage<Boolean> checkRemotely(AccessCheck check, Consumer<String> notes) {
+        Identity identity = searchAccount;
+        if (identity == null) {
+            return CompletableFuture.completedFuture(evaluateOffline(check, false) == Outcome.YES);
         }
-        Variables variables = new Variables(user, dn, accessCheck, false);
+        Variables variables = new Variables(user, dn, check, false);
         return servers.submit(request -> {
             try {
                 return request.call(
                         ServerPool.Purpose.SEARCH,
-                        bindIdentity,
-                        connection ->
-                                queries.queryFor(accessCheck).evaluate(new QueryContext(variables, connection, notes))
-                                        == Outcome.YES);
-            } catch (RejectedException rejection) {
-                notes.accept(rejection.reason());
+                        identity,
+                        connection -> queries.queryFor(check).evaluate(new QueryContext(variables, connection, notes))
+                                == Outcome.YES);
+            } catch (RejectedException e) {
+                notes.accept(e.reason());
                 return false;
             }
         });

@@ -29,12 +29,12 @@ final class LdapBackend implements AuthBackend {
     static final int MAX_PASSWORD_BYTES = 1_024;
 
     private final ServerPool servers;
-    private final LoginSettings loginSettings;
+    private final LoginSettings settings;
     private final Queries queries;
 
-    LdapBackend(ServerPool servers, LoginSettings loginSettings, Queries queries) {
+    LdapBackend(ServerPool servers, LoginSettings settings, Queries queries) {
         this.servers = servers;
-        this.loginSettings = loginSettings;
+        this.settings = settings;
         this.queries = queries;
     }
 
@@ -49,12 +49,12 @@ final class LdapBackend implements AuthBackend {
             return refused("the name is empty, or has more than " + ShortString.BYTES_MAX + " bytes");
         }
         Variables variables = Variables.ofLogin(user, null);
-        String expandedDn = loginSettings.dnPattern().expand(variables::get, Syntax.DN);
-        String bindName = loginSettings.bindPattern().expand(variables::get, Syntax.DN);
+        String expandedDn = settings.dnPattern().expand(variables::get, Syntax.DN);
+        String bindName = settings.bindPattern().expand(variables::get, Syntax.DN);
         if (expandedDn == null || bindName == null || bindName.isBlank()) {
             return refused("the name is not of the form DOMAIN\\user, which the pattern needs");
         }
-        Identity otherBind = loginSettings.otherBind();
+        Identity otherBind = settings.otherBind();
         if (password == null) {
             return otherBind == null
                     ? refused("a login without a password needs auth_ldap.other_bind")
@@ -90,41 +90,36 @@ final class LdapBackend implements AuthBackend {
     }
 
     private LoginResult logIn(LoginAttempt login, Request request) throws RejectedException {
-        Lookup lookup = loginSettings.lookup();
+        Lookup lookup = settings.lookup();
         Identity searchAccount = lookup == null ? null : lookup.account();
         // As in RabbitMQ, a login by certificate skips the lookup before the bind.
         if (lookup != null && searchAccount != null && login.identity().isUser()) {
             String dn = request.call(
-                    Purpose.SEARCH,
-                    searchAccount,
-                    connection -> findUserDn(lookup, login.expandedDn(), connection, login.notes()));
+                    Purpose.SEARCH, searchAccount, conn -> findUserDn(lookup, login.expandedDn(), conn, login.notes()));
             return bind(login, new Identity(dn, login.identity().password(), null), ignored -> dn, request);
         }
         return bind(
                 login,
                 login.identity(),
-                connection -> lookup != null && searchAccount == null
-                        ? findUserDn(lookup, login.expandedDn(), connection, login.notes())
+                conn -> lookup != null && searchAccount == null
+                        ? findUserDn(lookup, login.expandedDn(), conn, login.notes())
                         : login.expandedDn(),
                 request);
     }
 
     private LoginResult bind(
-            LoginAttempt login, Identity bindIdentity, ServerPool.LdapOperation<String> dnResolver, Request request)
+            LoginAttempt login, Identity identity, ServerPool.LdapOperation<String> dnResolver, Request request)
             throws RejectedException {
-        Identity otherBind = loginSettings.otherBind();
-        ServerPool.LdapOperation<String> afterBind = connection -> {
-            login.notes().accept(bindIdentity.isUser() ? "bound as " + bindIdentity : "no password to check");
-            return dnResolver.execute(connection);
+        Identity otherBind = settings.otherBind();
+        ServerPool.LdapOperation<String> afterBind = conn -> {
+            login.notes().accept(identity.isUser() ? "bound as " + identity : "no password to check");
+            return dnResolver.execute(conn);
         };
-        if (otherBind == null || !bindIdentity.isUser()) {
-            return request.call(
-                    Purpose.LOGIN,
-                    bindIdentity,
-                    connection -> createAccount(login, afterBind.execute(connection), connection));
+        if (otherBind == null || !identity.isUser()) {
+            return request.call(Purpose.LOGIN, identity, conn -> createAccount(login, afterBind.execute(conn), conn));
         }
-        String userDn = request.call(Purpose.LOGIN, bindIdentity, afterBind);
-        return request.call(Purpose.SEARCH, otherBind, connection -> createAccount(login, userDn, connection));
+        String userDn = request.call(Purpose.LOGIN, identity, afterBind);
+        return request.call(Purpose.SEARCH, otherBind, conn -> createAccount(login, userDn, conn));
     }
 
     /**
@@ -132,19 +127,18 @@ final class LdapBackend implements AuthBackend {
      * users can also log in with their DN.
      */
     private static String findUserDn(Lookup lookup, String value, Directory directory, Consumer<String> notes) {
-        Directory.SearchMatches searchMatches;
+        Directory.SearchMatches matches;
         try {
-            searchMatches =
-                    directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
+            matches = directory.search(lookup.base(), Directory.Depth.SUBTREE, lookup.attribute(), List.of(value));
         } catch (RejectedException e) {
             // This is a configuration error, and does not mean that the password is wrong.
             throw ServerPool.unavailable("the search in auth_ldap.dn_lookup_base failed: " + e.reason());
         }
-        if (searchMatches.isComplete() && searchMatches.dns().size() == 1) {
-            return searchMatches.dns().get(0);
+        if (matches.isComplete() && matches.dns().size() == 1) {
+            return matches.dns().get(0);
         }
-        notes.accept(searchMatches.dns().size() + " entries in " + lookup.base() + " have " + lookup.attribute() + "="
-                + value);
+        notes.accept(
+                matches.dns().size() + " entries in " + lookup.base() + " have " + lookup.attribute() + "=" + value);
         return value;
     }
 
@@ -160,7 +154,7 @@ final class LdapBackend implements AuthBackend {
                 tags.add(entry.getKey());
             }
         }
-        boolean needsPassword = loginSettings.otherBind() == null && queries.accessUsesDirectory();
+        boolean needsPassword = settings.otherBind() == null && queries.accessUsesDirectory();
         return new LoginResult.Accepted(new Account(
                 new UserName(login.user()),
                 tags,
@@ -172,7 +166,7 @@ final class LdapBackend implements AuthBackend {
     public Authorizer authorizerFor(Account account) {
         List<String> state = account.state();
         Identity userIdentity = state.size() > 1 ? new Identity(state.get(0), state.get(1), null) : null;
-        Identity otherBind = loginSettings.otherBind();
+        Identity otherBind = settings.otherBind();
         return new LdapAuthorizer(
                 account.name().value(), state.get(0), otherBind == null ? userIdentity : otherBind, queries, servers);
     }
@@ -184,24 +178,23 @@ final class LdapBackend implements AuthBackend {
     }
 
     private boolean verifyServiceAccounts(Request request) {
-        Lookup lookup = loginSettings.lookup();
+        Lookup lookup = settings.lookup();
         Identity searchAccount = lookup == null ? null : lookup.account();
-        Identity otherBind = loginSettings.otherBind();
-        Identity firstAccount =
-                searchAccount != null ? searchAccount : otherBind != null ? otherBind : Identity.ANONYMOUS;
+        Identity otherBind = settings.otherBind();
+        Identity first = searchAccount != null ? searchAccount : otherBind != null ? otherBind : Identity.ANONYMOUS;
         try {
-            request.call(Purpose.PROBE, firstAccount, connection -> {
+            request.call(Purpose.PROBE, first, conn -> {
                 if (lookup != null && searchAccount != null) {
-                    findUserDn(lookup, "leveret-probe", connection, note -> {});
+                    findUserDn(lookup, "leveret-probe", conn, note -> {});
                 }
                 return true;
             });
-            if (otherBind != null && !otherBind.hasSameCredentials(firstAccount)) {
-                request.call(Purpose.LOGIN, otherBind, connection -> true);
+            if (otherBind != null && !otherBind.hasSameCredentials(first)) {
+                request.call(Purpose.LOGIN, otherBind, conn -> true);
             }
             String groupBase = queries.groupBase();
             if (otherBind != null && groupBase != null) {
-                request.call(Purpose.SEARCH, otherBind, connection -> verifyGroupBase(groupBase, connection));
+                request.call(Purpose.SEARCH, otherBind, conn -> verifyGroupBase(groupBase, conn));
             }
             return true;
         } catch (RejectedException e) {

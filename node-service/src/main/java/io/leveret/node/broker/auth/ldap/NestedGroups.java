@@ -28,10 +28,10 @@ record NestedGroups(Set<String> dns, boolean isComplete) {
             List<String> parents = new ArrayList<>();
             for (int from = 0; from < members.size(); from += MEMBERS_PER_SEARCH) {
                 List<String> batch = members.subList(from, Math.min(members.size(), from + MEMBERS_PER_SEARCH));
-                Directory.SearchMatches searchMatches =
+                Directory.SearchMatches matches =
                         directory.search(search.base(), search.depth(), search.attribute(), batch);
-                isComplete &= searchMatches.isComplete();
-                for (String groupDn : searchMatches.dns()) {
+                isComplete &= matches.isComplete();
+                for (String groupDn : matches.dns()) {
                     if (groups.add(groupDn)) {
                         parents.add(groupDn);
                     }

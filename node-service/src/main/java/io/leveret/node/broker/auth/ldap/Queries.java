@@ -39,8 +39,8 @@ public final class Queries {
         }
     }
 
-    Query queryFor(AccessCheck accessCheck) {
-        return switch (accessCheck.kind()) {
+    Query queryFor(AccessCheck check) {
+        return switch (check.kind()) {
             case VHOST -> vhost;
             case TOPIC -> topic;
             default -> resource;

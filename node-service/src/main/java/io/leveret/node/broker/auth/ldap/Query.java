@@ -1,7 +1,7 @@
 package io.leveret.node.broker.auth.ldap;
 
 import io.leveret.model.definition.BoundedPattern;
-import io.leveret.node.broker.auth.ldap.QueryContext.OperandValues;
+import io.leveret.node.broker.auth.ldap.QueryContext.Resolved;
 import io.leveret.node.broker.auth.ldap.Template.Syntax;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ interface Query {
 
     /** An operand of a comparison: a string or an attribute. */
     interface Operand {
-        OperandValues resolve(QueryContext context, Syntax syntax);
+        Resolved resolve(QueryContext context, Syntax syntax);
     }
 
     record Case(Variable variable, String value, Query query) {}
@@ -22,12 +22,12 @@ interface Query {
     record For(List<Case> cases) implements Query {
         @Override
         public Outcome evaluate(QueryContext context) {
-            for (Case each : cases) {
-                String value = context.value(each.variable());
+            for (Case branch : cases) {
+                String value = context.value(branch.variable());
                 if (value == null) {
-                    return context.unsetVariable(each.variable());
-                } else if (value.equals(each.value())) {
-                    return each.query().evaluate(context);
+                    return context.unset(branch.variable());
+                } else if (value.equals(branch.value())) {
+                    return branch.query().evaluate(context);
                 }
             }
             return context.withNote(Outcome.ERROR, "no case of a 'for' applies");
@@ -80,11 +80,11 @@ interface Query {
     record Equals(Operand left, Operand right) implements Query {
         @Override
         public Outcome evaluate(QueryContext context) {
-            OperandValues first = left.resolve(context, Syntax.TEXT);
+            Resolved first = left.resolve(context, Syntax.TEXT);
             if (first.failure() != null) {
                 return first.failure();
             }
-            OperandValues second = right.resolve(context, Syntax.TEXT);
+            Resolved second = right.resolve(context, Syntax.TEXT);
             if (second.failure() != null) {
                 return second.failure();
             }
@@ -118,11 +118,11 @@ interface Query {
 
         @Override
         public Outcome evaluate(QueryContext context) {
-            OperandValues subjects = subject.resolve(context, Syntax.TEXT);
+            Resolved subjects = subject.resolve(context, Syntax.TEXT);
             if (subjects.failure() != null) {
                 return subjects.failure();
             }
-            OperandValues expressions = regex.resolve(context, Syntax.REGEX);
+            Resolved expressions = regex.resolve(context, Syntax.REGEX);
             if (expressions.failure() != null) {
                 return expressions.failure();
             }

@@ -15,14 +15,14 @@ final class QueryContext {
     private final Variables variables;
     private final @Nullable Directory directory;
     private final Consumer<String> notes;
-    private final Map<NestedGroups.Search, NestedGroups> nestedGroupCache = new HashMap<>();
+    private final Map<NestedGroups.Search, NestedGroups> groupCache = new HashMap<>();
 
     /**
      * The values of a string or attribute operand.
      *
      * @param failure null if the operand was resolved, even if the entry has no values
      */
-    record OperandValues(List<String> values, @Nullable Outcome failure) {}
+    record Resolved(List<String> values, @Nullable Outcome failure) {}
 
     private interface Lookup {
         Outcome apply(String dn, Directory directory) throws RejectedException;
@@ -46,38 +46,36 @@ final class QueryContext {
     }
 
     /** @param source the unset variable, or a pattern that contains one */
-    Outcome unsetVariable(Object source) {
+    Outcome unset(Object source) {
         return variables.isAnyName()
                 ? Outcome.UNKNOWN
                 : withNote(Outcome.ERROR, "a variable has no value in " + source);
     }
 
-    OperandValues resolveString(Template pattern, Syntax syntax) {
+    Resolved resolveString(Template pattern, Syntax syntax) {
         String text = pattern.expand(variables::get, syntax);
-        return text == null
-                ? new OperandValues(List.of(), unsetVariable(pattern))
-                : new OperandValues(List.of(text), null);
+        return text == null ? new Resolved(List.of(), unset(pattern)) : new Resolved(List.of(text), null);
     }
 
-    OperandValues resolveAttribute(Template entry, String name) {
+    Resolved resolveAttribute(Template entry, String name) {
         String dn = entry.expand(variables::get, Syntax.DN);
         if (dn == null || directory == null) {
-            return new OperandValues(List.of(), dn == null ? unsetVariable(entry) : Outcome.UNKNOWN);
+            return new Resolved(List.of(), dn == null ? unset(entry) : Outcome.UNKNOWN);
         }
         try {
             // As in RabbitMQ, the attribute may also come from an entry below the DN.
             Map<String, List<String>> found = directory.read(dn, Directory.Depth.SUBTREE, name);
             if (!found.isEmpty() && !found.containsKey(name)) {
-                return new OperandValues(
+                return new Resolved(
                         List.of(),
                         spellingMismatch(name, found.keySet().iterator().next()));
             }
             List<String> values = found.getOrDefault(name, List.of());
             // The attribute could be a secret, so its values are left out of the note.
             notes.accept(dn + " has " + values.size() + " values of " + name);
-            return new OperandValues(values, null);
+            return new Resolved(values, null);
         } catch (RejectedException e) {
-            return new OperandValues(List.of(), searchError(dn, e));
+            return new Resolved(List.of(), searchError(dn, e));
         }
     }
 
@@ -91,7 +89,7 @@ final class QueryContext {
     Outcome checkInGroup(Template group, String attribute) {
         return lookUp(
                 group,
-                (dn, server) -> membershipOutcome(
+                (dn, server) -> membership(
                         dn,
                         !server.search(dn, Directory.Depth.BASE, attribute, List.of(userDn()))
                                 .dns()
@@ -100,26 +98,26 @@ final class QueryContext {
 
     Outcome checkInNestedGroup(Template group, NestedGroups.Search search) {
         return lookUp(group, (dn, server) -> {
-            NestedGroups nestedGroups = nestedGroupCache.get(search);
-            if (nestedGroups == null) {
-                nestedGroups = NestedGroups.resolve(userDn(), search, server);
-                nestedGroupCache.put(search, nestedGroups);
+            NestedGroups groups = groupCache.get(search);
+            if (groups == null) {
+                groups = NestedGroups.resolve(userDn(), search, server);
+                groupCache.put(search, groups);
             }
-            return checkMembership(dn, nestedGroups);
+            return checkMembership(dn, groups);
         });
     }
 
-    private Outcome checkMembership(String dn, NestedGroups nestedGroups) {
-        if (nestedGroups.dns().contains(dn)) {
-            return membershipOutcome(dn, true);
+    private Outcome checkMembership(String dn, NestedGroups groups) {
+        if (groups.dns().contains(dn)) {
+            return membership(dn, true);
         }
-        for (String groupDn : nestedGroups.dns()) {
+        for (String groupDn : groups.dns()) {
             if (isSameEntry(dn, groupDn)) {
                 return spellingMismatch(dn, groupDn);
             }
         }
-        return nestedGroups.isComplete()
-                ? membershipOutcome(dn, false)
+        return groups.isComplete()
+                ? membership(dn, false)
                 : withNote(
                         Outcome.ERROR,
                         "the search for " + dn + " reached the server's size limit, " + NestedGroups.MAX_GROUPS
@@ -129,7 +127,7 @@ final class QueryContext {
     private static boolean isSameEntry(String dn, String other) {
         try {
             return DN.equals(dn, other);
-        } catch (LDAPException invalidDn) {
+        } catch (LDAPException e) {
             return false;
         }
     }
@@ -138,19 +136,18 @@ final class QueryContext {
      * Returns an error for a name that is spelled differently on the server. RabbitMQ compares names as strings, so a
      * match would allow more than RabbitMQ does, and so would a mismatch inside {@code not}.
      */
-    private Outcome spellingMismatch(String queryName, String serverName) {
-        return withNote(
-                Outcome.ERROR, "the query has " + queryName + ", but must spell it as the server does: " + serverName);
+    private Outcome spellingMismatch(String name, String actual) {
+        return withNote(Outcome.ERROR, "the query has " + name + ", but must spell it as the server does: " + actual);
     }
 
-    private Outcome membershipOutcome(String group, boolean isMember) {
+    private Outcome membership(String group, boolean isMember) {
         return withNote(Outcome.of(isMember), (isMember ? "member of " : "not a member of ") + group);
     }
 
     private Outcome lookUp(Template entry, Lookup lookup) {
         String dn = entry.expand(variables::get, Syntax.DN);
         if (dn == null || directory == null) {
-            return dn == null ? unsetVariable(entry) : Outcome.UNKNOWN;
+            return dn == null ? unset(entry) : Outcome.UNKNOWN;
         }
         try {
             return lookup.apply(dn, directory);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses queries from Erlang terms. Each {@link IllegalArgumentException} quotes the invalid term. Deterministic. */
 final class QueryParser {
     private static final int MAX_QUOTED_LENGTH = 200;
-    private static final String DEFAULT_MEMBER_ATTRIBUTE = "member";
+    private static final String MEMBER_ATTRIBUTE = "member";
 
     private final @Nullable String groupBase;
     private boolean usesDirectory;
@@ -39,10 +39,10 @@ final class QueryParser {
     /** Parses the queries, keyed by tag. A tag that is listed twice is granted if either query succeeds. */
     Map<String, Query> parseTags(ErlangTerm term) {
         Map<String, Query> tags = new LinkedHashMap<>();
-        for (ErlangTerm each : expectList(term, term)) {
-            List<ErlangTerm> pair = tupleElements(each, 2, 2, "{tag, Query}");
+        for (ErlangTerm entry : expectList(term, term)) {
+            List<ErlangTerm> pair = expectTuple(entry, 2, 2, "{tag, Query}");
             if (!(pair.get(0) instanceof Atom tag)) {
-                throw syntaxError(each, "a tag is an atom, without double quotes");
+                throw syntaxError(entry, "a tag is an atom, without double quotes");
             }
             tags.merge(tag.name(), parseQuery(pair.get(1)), (first, second) -> new Query.Or(List.of(first, second)));
         }
@@ -54,31 +54,30 @@ final class QueryParser {
             case "constant" -> parseConstant(term);
             case "for" ->
                 new Query.For(
-                        expectList(tupleElements(term, 2, 2, "{for, [Cases]}").get(1), term).stream()
+                        expectList(expectTuple(term, 2, 2, "{for, [Cases]}").get(1), term).stream()
                                 .map(this::parseCase)
                                 .toList());
             case "not" ->
                 new Query.Not(
-                        parseQuery(tupleElements(term, 2, 2, "{'not', Query}").get(1)));
+                        parseQuery(expectTuple(term, 2, 2, "{'not', Query}").get(1)));
             case "and" -> new Query.And(parseSubqueries(term));
             case "or" -> new Query.Or(parseSubqueries(term));
             case "equals" -> {
-                List<ErlangTerm> elements = tupleElements(term, 3, 3, "{equals, String, String}");
+                List<ErlangTerm> elements = expectTuple(term, 3, 3, "{equals, String, String}");
                 yield new Query.Equals(parseOperand(elements.get(1), false), parseOperand(elements.get(2), false));
             }
             case "match" -> {
-                List<ErlangTerm> elements = tupleElements(term, 3, 3, "{match, String, Regex}");
+                List<ErlangTerm> elements = expectTuple(term, 3, 3, "{match, String, Regex}");
                 yield new Query.Match(parseOperand(elements.get(1), false), parseOperand(elements.get(2), true));
             }
             case "exists" -> {
-                Template entry =
-                        parseDn(tupleElements(term, 2, 2, "{exists, DN}").get(1));
+                Template entry = parseDn(expectTuple(term, 2, 2, "{exists, DN}").get(1));
                 yield context -> context.checkExists(entry);
             }
             case "in_group" -> {
-                List<ErlangTerm> elements = tupleElements(term, 2, 3, "{in_group, DN[, Attribute]}");
+                List<ErlangTerm> elements = expectTuple(term, 2, 3, "{in_group, DN[, Attribute]}");
                 Template group = parseDn(elements.get(1));
-                String attribute = elements.size() > 2 ? expectText(elements.get(2)) : DEFAULT_MEMBER_ATTRIBUTE;
+                String attribute = elements.size() > 2 ? expectText(elements.get(2)) : MEMBER_ATTRIBUTE;
                 yield context -> context.checkInGroup(group, attribute);
             }
             case "in_group_nested" -> parseNestedGroup(term);
@@ -98,14 +97,14 @@ final class QueryParser {
     }
 
     private static Query parseConstant(ErlangTerm term) {
-        ErlangTerm value = tupleElements(term, 2, 2, "{constant, true | false}").get(1);
+        ErlangTerm value = expectTuple(term, 2, 2, "{constant, true | false}").get(1);
         Outcome outcome = Outcome.of(expectAtom(value, term, "true", "false").equals("true"));
         return context -> outcome;
     }
 
     private List<Query> parseSubqueries(ErlangTerm term) {
         return expectList(
-                        tupleElements(term, 2, 2, "{'" + termType(term) + "', [Queries]}")
+                        expectTuple(term, 2, 2, "{'" + termType(term) + "', [Queries]}")
                                 .get(1),
                         term)
                 .stream()
@@ -115,7 +114,7 @@ final class QueryParser {
 
     /** Parses one case of a {@code for}. Rejects a value of the wrong type, which would never match in RabbitMQ. */
     private Query.Case parseCase(ErlangTerm term) {
-        List<ErlangTerm> elements = tupleElements(term, 3, 3, "{variable, Value, Query}");
+        List<ErlangTerm> elements = expectTuple(term, 3, 3, "{variable, Value, Query}");
         Variable variable;
         try {
             variable = Variable.fromKey(termType(term));
@@ -135,7 +134,7 @@ final class QueryParser {
     }
 
     private Query parseNestedGroup(ErlangTerm term) {
-        List<ErlangTerm> elements = tupleElements(term, 2, 4, "{in_group_nested, DN[, Attribute[, Scope]]}");
+        List<ErlangTerm> elements = expectTuple(term, 2, 4, "{in_group_nested, DN[, Attribute[, Scope]]}");
         if (groupBase == null) {
             throw syntaxError(term, "it needs auth_ldap.group_lookup_base or auth_ldap.dn_lookup_base");
         }
@@ -147,13 +146,13 @@ final class QueryParser {
         NestedGroups.Search search = new NestedGroups.Search(
                 groupBase,
                 isSubtree ? Directory.Depth.SUBTREE : Directory.Depth.ONE_LEVEL,
-                elements.size() > 2 ? expectText(elements.get(2)) : DEFAULT_MEMBER_ATTRIBUTE);
+                elements.size() > 2 ? expectText(elements.get(2)) : MEMBER_ATTRIBUTE);
         return context -> context.checkInNestedGroup(group, search);
     }
 
     private Operand parseOperand(ErlangTerm term, boolean isRegex) {
         if (termType(term).equals("attribute")) {
-            List<ErlangTerm> elements = tupleElements(term, 3, 3, "{attribute, DN, Attribute}");
+            List<ErlangTerm> elements = expectTuple(term, 3, 3, "{attribute, DN, Attribute}");
             Template entry = parseDn(elements.get(1));
             String name = expectText(elements.get(2));
             return (context, syntax) -> context.resolveAttribute(entry, name);
@@ -164,7 +163,7 @@ final class QueryParser {
         Template pattern = parseTemplate(
                 term instanceof Text
                         ? term
-                        : tupleElements(term, 2, 2, "{string, Pattern}").get(1));
+                        : expectTuple(term, 2, 2, "{string, Pattern}").get(1));
         if (isRegex) {
             try {
                 BoundedPattern.compile(Objects.requireNonNull(pattern.expand(ignored -> "x", Syntax.REGEX)));
@@ -199,28 +198,27 @@ final class QueryParser {
         throw syntaxError(term, "expected text in double quotes");
     }
 
-    private static String expectAtom(ErlangTerm term, ErlangTerm enclosingTerm, String... allowedAtoms) {
-        if (term instanceof Atom atom && List.of(allowedAtoms).contains(atom.name())) {
+    private static String expectAtom(ErlangTerm term, ErlangTerm parent, String... allowed) {
+        if (term instanceof Atom atom && List.of(allowed).contains(atom.name())) {
             return atom.name();
         }
-        throw syntaxError(
-                enclosingTerm, "expected " + String.join(" or ", allowedAtoms) + " in place of " + term.source());
+        throw syntaxError(parent, "expected " + String.join(" or ", allowed) + " in place of " + term.source());
     }
 
-    private static List<ErlangTerm> expectList(ErlangTerm term, ErlangTerm enclosingTerm) {
+    private static List<ErlangTerm> expectList(ErlangTerm term, ErlangTerm parent) {
         if (term instanceof Sequence list) {
             return list.elements();
         }
-        throw syntaxError(enclosingTerm, "expected a list in square brackets");
+        throw syntaxError(parent, "expected a list in square brackets");
     }
 
-    private static List<ErlangTerm> tupleElements(ErlangTerm term, int minSize, int maxSize, String expectedSyntax) {
+    private static List<ErlangTerm> expectTuple(ErlangTerm term, int minSize, int maxSize, String syntax) {
         if (term instanceof Tuple tuple
                 && tuple.elements().size() >= minSize
                 && tuple.elements().size() <= maxSize) {
             return tuple.elements();
         }
-        throw syntaxError(term, "expected " + expectedSyntax);
+        throw syntaxError(term, "expected " + syntax);
     }
 
     private static IllegalArgumentException syntaxError(ErlangTerm term, @Nullable String reason) {

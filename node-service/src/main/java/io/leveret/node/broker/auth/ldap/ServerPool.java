@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Manages the LDAP servers, their idle connections, and the worker threads that block on them. A failed server is tried
  * last until a probe reaches it, so that only the probe waits for its timeout. Thread-safe. Bound:
- * {@link #MAX_QUEUED_REQUESTS} requests.
+ * {@link #MAX_QUEUED} requests.
  */
 final class ServerPool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPool.class);
 
     /** Maximum number of queued requests, enough for the reconnecting clients of a failed node. */
-    static final int MAX_QUEUED_REQUESTS = 4_096;
+    static final int MAX_QUEUED = 4_096;
 
     /** Maximum age of a reused bind, since a bind survives a password change or the disabling of the account. */
     static final Duration MAX_BIND_AGE = Duration.ofSeconds(30);
@@ -65,7 +65,7 @@ final class ServerPool implements AutoCloseable {
         this.connector = new Connector(settings);
         this.serviceBinder = new ServiceAccountBinder(currentTimeMillis);
         this.servers = settings.hosts().stream().map(Server::new).toList();
-        this.workers = new WorkerPool("ldap", settings.poolSize(), MAX_QUEUED_REQUESTS);
+        this.workers = new WorkerPool("ldap", settings.poolSize(), MAX_QUEUED);
     }
 
     Duration timeout() {
@@ -79,7 +79,7 @@ final class ServerPool implements AutoCloseable {
             return CompletableFuture.supplyAsync(() -> task.apply(request), workers);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
-                    unavailable(isClosed ? "the node is stopping" : MAX_QUEUED_REQUESTS + " requests are waiting"));
+                    unavailable(isClosed ? "the node is stopping" : MAX_QUEUED + " requests are waiting"));
         }
     }
 
@@ -108,18 +108,18 @@ final class ServerPool implements AutoCloseable {
          * @throws BackendUnavailableException if all servers fail, or immediately if a service account's password is
          *     wrong
          */
-        <T> T call(Purpose purpose, Identity bindIdentity, LdapOperation<T> operation) throws RejectedException {
-            if (bindIdentity.isService()) {
-                serviceBinder.checkBackoff(bindIdentity);
+        <T> T call(Purpose purpose, Identity identity, LdapOperation<T> operation) throws RejectedException {
+            if (identity.isService()) {
+                serviceBinder.checkBackoff(identity);
             }
             Deque<Server> untried = orderServers(purpose);
             Set<Server> retried = new HashSet<>();
             Map<Server, String> failures = new LinkedHashMap<>();
             while (!untried.isEmpty() && clock.getAsLong() < deadline) {
                 Server server = untried.removeFirst();
-                PooledConnection idle = retried.contains(server) ? null : server.acquire(bindIdentity);
+                PooledConnection idle = retried.contains(server) ? null : server.acquire(identity);
                 try {
-                    return attempt(server, idle, purpose, bindIdentity, operation);
+                    return attempt(server, idle, purpose, identity, operation);
                 } catch (ServerFailedException e) {
                     failures.put(server, server + ": " + e.getMessage());
                     server.closeIdle();
@@ -156,7 +156,7 @@ final class ServerPool implements AutoCloseable {
                 Server server,
                 @Nullable PooledConnection idle,
                 Purpose purpose,
-                Identity bindIdentity,
+                Identity identity,
                 LdapOperation<T> operation)
                 throws RejectedException {
             Connection connection = idle == null ? connector.open(server.host) : idle.connection();
@@ -164,13 +164,13 @@ final class ServerPool implements AutoCloseable {
             boolean isUsable = false;
             try {
                 if (purpose != Purpose.SEARCH
-                        || !connection.identity().hasSameCredentials(bindIdentity)
+                        || !connection.identity().hasSameCredentials(identity)
                         || isOlderThan(boundAt, MAX_BIND_AGE)) {
                     boundAt = clock.getAsLong();
-                    if (bindIdentity.isService()) {
-                        serviceBinder.bind(connection, server.host, bindIdentity);
+                    if (identity.isService()) {
+                        serviceBinder.bind(connection, server.host, identity);
                     } else {
-                        connection.bind(bindIdentity);
+                        connection.bind(identity);
                     }
                 }
                 T result = operation.execute(connection);
@@ -214,15 +214,15 @@ final class ServerPool implements AutoCloseable {
          * Takes an idle connection that is bound as the given identity, or else one that is not bound as a service
          * account. Returns null if there is none.
          */
-        synchronized @Nullable PooledConnection acquire(Identity bindIdentity) {
+        synchronized @Nullable PooledConnection acquire(Identity identity) {
             PooledConnection chosen = null;
-            for (PooledConnection connection : idle) {
-                Identity boundIdentity = connection.connection().identity();
-                if (boundIdentity.hasSameCredentials(bindIdentity)) {
-                    chosen = connection;
+            for (PooledConnection pooled : idle) {
+                Identity bound = pooled.connection().identity();
+                if (bound.hasSameCredentials(identity)) {
+                    chosen = pooled;
                     break;
-                } else if (chosen == null && (boundIdentity.isUser() || boundIdentity.equals(Identity.ANONYMOUS))) {
-                    chosen = connection;
+                } else if (chosen == null && (bound.isUser() || bound.equals(Identity.ANONYMOUS))) {
+                    chosen = pooled;
                 }
             }
             idle.remove(chosen);
@@ -244,7 +244,7 @@ final class ServerPool implements AutoCloseable {
         }
 
         synchronized void closeIdle() {
-            idle.forEach(connection -> connection.connection().close());
+            idle.forEach(pooled -> pooled.connection().close());
             idle.clear();
         }
 

@@ -103,25 +103,24 @@ public final class Template {
     /** Escapes a value for a regex. Unlike {@link Pattern#quote}, this also works inside a character class. */
     private static void appendToRegex(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
-            char character = value.charAt(i);
-            if (character > ' ' && character <= '~' && character != '_' && !Character.isLetterOrDigit(character)) {
+            char c = value.charAt(i);
+            if (c > ' ' && c <= '~' && c != '_' && !Character.isLetterOrDigit(c)) {
                 text.append('\\');
             }
-            text.append(character);
+            text.append(c);
         }
     }
 
     /** Escapes a value for a DN, as specified in RFC 4514, section 2.4. */
     private static void appendToDn(String value, StringBuilder text) {
         for (int i = 0; i < value.length(); i++) {
-            char character = value.charAt(i);
-            boolean isSpecialAtEdge =
-                    (i == 0 && (character == '#' || character == ' ')) || (i == value.length() - 1 && character == ' ');
-            if (character < ' ') {
-                text.append("\\%02X".formatted((int) character));
+            char c = value.charAt(i);
+            boolean isSpecialAtEdge = (i == 0 && (c == '#' || c == ' ')) || (i == value.length() - 1 && c == ' ');
+            if (c < ' ') {
+                text.append("\\%02X".formatted((int) c));
             } else {
-                text.append(isSpecialAtEdge || SPECIAL_IN_DN.indexOf(character) >= 0 ? "\\" : "")
-                        .append(character);
+                text.append(isSpecialAtEdge || SPECIAL_IN_DN.indexOf(c) >= 0 ? "\\" : "")
+                        .append(c);
             }
         }
     }

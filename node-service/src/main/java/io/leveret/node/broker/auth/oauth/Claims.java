@@ -22,7 +22,7 @@ final class Claims {
     /** Returns the strings in an array, or splits a single string at spaces. */
     static List<String> spaceSeparated(@Nullable Object value) {
         return value instanceof String text
-                ? Stream.of(text.split(" ")).filter(each -> !each.isEmpty()).toList()
+                ? Stream.of(text.split(" ")).filter(part -> !part.isEmpty()).toList()
                 : strings(value);
     }
 

@@ -71,13 +71,13 @@ final class JwksCache {
 
     private void startFetch() {
         startedAtMillis = currentTimeMillis.getAsLong();
-        fetch = fetcher.get().whenComplete((fetchedKeys, failure) -> onFetchCompleted(fetchedKeys));
+        fetch = fetcher.get().whenComplete((fetched, failure) -> onFetchCompleted(fetched));
     }
 
-    private synchronized void onFetchCompleted(@Nullable Map<String, SigningKey> fetchedKeys) {
-        isProviderDown = fetchedKeys == null;
-        if (fetchedKeys != null) {
-            keys = fetchedKeys;
+    private synchronized void onFetchCompleted(@Nullable Map<String, SigningKey> fetched) {
+        isProviderDown = fetched == null;
+        if (fetched != null) {
+            keys = fetched;
             succeededAtMillis = currentTimeMillis.getAsLong();
         }
     }

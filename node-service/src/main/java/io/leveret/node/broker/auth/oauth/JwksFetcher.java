@@ -45,15 +45,15 @@ final class JwksFetcher {
         }
         discoveredAddress = address;
         Map<String, SigningKey> keys = new HashMap<>();
-        for (Object each : publishedKeys) {
-            if (each instanceof Map<?, ?> jwk && jwk.get("kid") instanceof String id && !"enc".equals(jwk.get("use"))) {
+        for (Object item : publishedKeys) {
+            if (item instanceof Map<?, ?> jwk && jwk.get("kid") instanceof String id && !"enc".equals(jwk.get("use"))) {
                 try {
                     SigningKey key = SigningKey.ofJwk(jwk);
                     // Ignore symmetric keys: anyone who can read a published secret can sign with it.
                     if (!key.isSymmetric()) {
                         keys.put(id, key);
                     }
-                } catch (IllegalArgumentException unsupported) {
+                } catch (IllegalArgumentException e) {
                     // Skip this key. The others are still usable.
                 }
             }
@@ -81,7 +81,7 @@ final class JwksFetcher {
         }
         try {
             return Claims.field(JSONObjectUtils.parse(response.body()), name);
-        } catch (ParseException notJson) {
+        } catch (ParseException e) {
             return null;
         }
     }

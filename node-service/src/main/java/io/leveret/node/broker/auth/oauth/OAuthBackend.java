@@ -32,8 +32,8 @@ public final class OAuthBackend implements AuthBackend {
 
     private final OAuthSettings settings;
     private final LongSupplier currentTimeMillis;
-    private final BackendWorkers validationWorkers = new BackendWorkers(OAUTH2, "auth-tokens", 2);
-    private final BackendWorkers fetchWorkers;
+    private final BackendWorkers validators = new BackendWorkers(OAUTH2, "auth-tokens", 2);
+    private final BackendWorkers fetchers;
     private final Map<Provider, JwksCache> keyCaches = new HashMap<>();
 
     public OAuthBackend(OAuthSettings settings, LongSupplier currentTimeMillis) {
@@ -41,7 +41,7 @@ public final class OAuthBackend implements AuthBackend {
         this.currentTimeMillis = currentTimeMillis;
         BackendWorkers workers =
                 new BackendWorkers(OAUTH2, "auth-keys", settings.servers().size());
-        fetchWorkers = workers;
+        fetchers = workers;
         for (ResourceServer server : settings.servers().values()) {
             if (server.provider().publishesKeys()) {
                 keyCaches.computeIfAbsent(server.provider(), provider -> {
@@ -68,10 +68,10 @@ public final class OAuthBackend implements AuthBackend {
         if (!JWT.matcher(text).matches()) {
             return refused(Token.NOT_A_JWT);
         }
-        return validationWorkers
+        return validators
                 .supply(() -> new Token(text, settings, currentTimeMillis.getAsLong()))
                 .thenCompose(token ->
-                        findKey(token).thenCompose(key -> validationWorkers.supply(() -> token.verify(key, notes))))
+                        findKey(token).thenCompose(key -> validators.supply(() -> token.verify(key, notes))))
                 .handle(OAuthBackend::toLoginResult);
     }
 
@@ -93,14 +93,14 @@ public final class OAuthBackend implements AuthBackend {
         if (configuredKey != null) {
             return CompletableFuture.completedFuture(configuredKey);
         }
-        String messagePrefix = "the token's key " + Claims.quote(token.keyId()) + " is not among ";
+        String prefix = "the token's key " + Claims.quote(token.keyId()) + " is not among ";
         JwksCache keyCache = keyCaches.get(token.server().provider());
         if (keyCache == null) {
-            throw new InvalidTokenException(messagePrefix + "auth_oauth2.signing_keys");
+            throw new InvalidTokenException(prefix + "auth_oauth2.signing_keys");
         }
         return keyCache.find(token.keyId())
-                .thenApply(key ->
-                        key.orElseThrow(() -> new InvalidTokenException(messagePrefix + "the provider's public keys")));
+                .thenApply(
+                        key -> key.orElseThrow(() -> new InvalidTokenException(prefix + "the provider's public keys")));
     }
 
     private static CompletionStage<LoginResult> refused(String reason) {
@@ -139,7 +139,7 @@ public final class OAuthBackend implements AuthBackend {
 
     @Override
     public void close() {
-        validationWorkers.close();
-        fetchWorkers.close();
+        validators.close();
+        fetchers.close();
     }
 }

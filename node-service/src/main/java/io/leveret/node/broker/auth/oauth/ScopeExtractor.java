@@ -18,25 +18,24 @@ final class ScopeExtractor {
 
     static Set<String> extract(Map<String, Object> claims, ResourceServer server, Consumer<String> notes) {
         String key = server.additionalScopesKey();
-        Object additionalClaim = key.isEmpty() ? null : claims.get(key);
+        Object extra = key.isEmpty() ? null : claims.get(key);
         Set<String> scopes = new LinkedHashSet<>(Claims.spaceSeparated(claims.get("scope")));
-        scopes.addAll(Claims.spaceSeparated(additionalClaim));
-        Claims.spaceSeparated(Claims.field(additionalClaim, server.id()))
-                .forEach(each -> scopes.add(server.id() + "." + each));
+        scopes.addAll(Claims.spaceSeparated(extra));
+        Claims.spaceSeparated(Claims.field(extra, server.id())).forEach(item -> scopes.add(server.id() + "." + item));
         // Keycloak's requesting party tokens list their scopes under authorization.permissions.
-        for (Object each : Claims.array(Claims.field(claims.get("authorization"), "permissions"))) {
-            scopes.addAll(Claims.strings(Claims.field(each, "scopes")));
+        for (Object item : Claims.array(Claims.field(claims.get("authorization"), "permissions"))) {
+            scopes.addAll(Claims.strings(Claims.field(item, "scopes")));
         }
         Map<String, List<String>> aliases = server.aliases();
         if (aliases != null) {
             if (!key.isEmpty() && !key.equals("scope")) {
-                retainOnly(scopes, Claims.strings(additionalClaim), key, notes);
+                retainOnly(scopes, Claims.strings(extra), key, notes);
             }
             expandAliases(scopes, aliases, notes);
         }
-        for (Object each : Claims.array(claims.get("authorization_details"))) {
-            if (!server.type().isEmpty() && server.type().equals(Claims.field(each, "type"))) {
-                scopes.addAll(scopesOfDetail(each, server.id()));
+        for (Object item : Claims.array(claims.get("authorization_details"))) {
+            if (!server.type().isEmpty() && server.type().equals(Claims.field(item, "type"))) {
+                scopes.addAll(scopesOfDetail(item, server.id()));
             } else {
                 notes.accept("dropped an entry of authorization_details: its type is not the resource_server_type");
             }
@@ -68,14 +67,13 @@ final class ScopeExtractor {
     private static List<String> scopesOfDetail(Object detail, String id) {
         List<String> scopes = new ArrayList<>();
         for (String location : Claims.strings(Claims.field(detail, "locations"))) {
-            Map<String, String> attributes = parseLocation(location);
-            String name = attributes.getOrDefault("queue", attributes.getOrDefault("exchange", "*"));
-            if (!matchesCluster(attributes.getOrDefault("cluster", ""), id)
-                    || !name.equals(attributes.getOrDefault("exchange", name))) {
+            Map<String, String> attrs = parseLocation(location);
+            String name = attrs.getOrDefault("queue", attrs.getOrDefault("exchange", "*"));
+            if (!matchesCluster(attrs.getOrDefault("cluster", ""), id)
+                    || !name.equals(attrs.getOrDefault("exchange", name))) {
                 continue;
             }
-            String path = attributes.getOrDefault("vhost", "*") + "/" + name + "/"
-                    + attributes.getOrDefault("routing-key", "*");
+            String path = attrs.getOrDefault("vhost", "*") + "/" + name + "/" + attrs.getOrDefault("routing-key", "*");
             for (String action : Claims.strings(Claims.field(detail, "actions"))) {
                 if (TAGS.contains(action)) {
                     scopes.add(id + ".tag:" + action);
@@ -89,20 +87,20 @@ final class ScopeExtractor {
 
     /** Parses a location such as {@code cluster:finance/vhost:shop/queue:orders}. */
     private static Map<String, String> parseLocation(String location) {
-        Map<String, String> attributes = new HashMap<>();
+        Map<String, String> attrs = new HashMap<>();
         for (String segment : location.split("/")) {
             String[] pair = segment.replaceFirst("^:+", "").split(":+");
             if (pair.length > 1) {
-                attributes.put(pair[0], pair[1]);
+                attrs.put(pair[0], pair[1]);
             }
         }
-        return attributes;
+        return attrs;
     }
 
     private static boolean matchesCluster(String pattern, String id) {
         try {
             return Scope.Glob.parse(pattern).matches(id);
-        } catch (IllegalArgumentException invalidEscape) {
+        } catch (IllegalArgumentException e) {
             return false;
         }
     }

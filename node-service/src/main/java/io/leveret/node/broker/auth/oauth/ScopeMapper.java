@@ -64,7 +64,7 @@ final class ScopeMapper {
     }
 
     private void addTopicScope(String text) {
-        StringBuilder expanded = new StringBuilder(TokenAuthorizer.TOPIC_SCOPE_PREFIX);
+        StringBuilder expanded = new StringBuilder(TokenAuthorizer.TOPIC_PREFIX);
         Matcher variable = VARIABLE.matcher(text);
         while (variable.find()) {
             String name = variable.group(1);

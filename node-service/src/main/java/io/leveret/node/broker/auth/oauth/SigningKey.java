@@ -66,14 +66,12 @@ public final class SigningKey {
     private static PublicKey parsePem(String text) {
         // In advanced.config the lines are often indented.
         try (PEMParser parser = new PEMParser(new StringReader(text.replaceAll("(?m)^\\h+", "")))) {
-            Object pemObject = parser.readObject();
-            if ((pemObject instanceof X509CertificateHolder certificate
-                            ? certificate.getSubjectPublicKeyInfo()
-                            : pemObject)
+            Object pem = parser.readObject();
+            if ((pem instanceof X509CertificateHolder certificate ? certificate.getSubjectPublicKeyInfo() : pem)
                     instanceof SubjectPublicKeyInfo keyInfo) {
                 return new JcaPEMKeyConverter().getPublicKey(keyInfo);
             }
-        } catch (IOException | IllegalArgumentException | IllegalStateException invalid) {
+        } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             // Rejected below.
         }
         throw new IllegalArgumentException("expected a public key or a certificate in PEM, or a JWK");
@@ -163,7 +161,7 @@ public final class SigningKey {
             Mac mac = Mac.getInstance(token.getHeader().getAlgorithm().getName().replace("HS", "HmacSHA"));
             mac.init(key);
             return MessageDigest.isEqual(mac.doFinal(token.getSigningInput()), signature);
-        } catch (JOSEException | GeneralSecurityException malformed) {
+        } catch (JOSEException | GeneralSecurityException e) {
             return false;
         }
     }

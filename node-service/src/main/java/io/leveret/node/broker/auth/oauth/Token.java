@@ -72,15 +72,15 @@ final class Token {
 
     private static ResourceServer findResourceServer(Map<String, Object> claims, OAuthSettings settings) {
         List<String> audiences = Claims.spaceSeparated(claims.get("aud"));
-        List<String> matchingAudiences =
+        List<String> matches =
                 audiences.stream().filter(settings.servers()::containsKey).toList();
-        if (matchingAudiences.size() > 1) {
-            throw new InvalidTokenException("the token's audience names several resource servers: "
-                    + Claims.quote(String.join(" ", matchingAudiences)));
+        if (matches.size() > 1) {
+            throw new InvalidTokenException(
+                    "the token's audience names several resource servers: " + Claims.quote(String.join(" ", matches)));
         }
-        ResourceServer server = matchingAudiences.isEmpty()
+        ResourceServer server = matches.isEmpty()
                 ? settings.fallbackServer()
-                : settings.servers().get(matchingAudiences.get(0));
+                : settings.servers().get(matches.get(0));
         if (server == null) {
             throw new InvalidTokenException((audiences.isEmpty()
                             ? "the token has no audience"
@@ -109,7 +109,8 @@ final class Token {
         if (!(claims.get("iss") instanceof String issuer)) {
             throw new InvalidTokenException("the token has no issuer (expected " + expected + ")");
         } else if (Stream.concat(Stream.of(expected), settings.otherIssuers().stream())
-                .noneMatch(each -> each.equals(issuer) || (each + "/").equals(issuer) || each.equals(issuer + "/"))) {
+                .noneMatch(
+                        known -> known.equals(issuer) || (known + "/").equals(issuer) || known.equals(issuer + "/"))) {
             throw new InvalidTokenException("the token's issuer is " + Claims.quote(issuer) + " (expected " + expected
                     + "). If that is another name of the same provider, add it to LEVERET_OAUTH2_OTHER_ISSUERS");
         }
@@ -150,18 +151,18 @@ final class Token {
     /** Verifies the signature with the given key, and returns the account. */
     Account verify(SigningKey key, Consumer<String> notes) {
         String algorithm = jws.getHeader().getAlgorithm().getName();
-        String keyDescription = "the key " + Claims.quote(keyId);
+        String keyName = "the key " + Claims.quote(keyId);
         if (!key.supports(algorithm)) {
             throw new InvalidTokenException(
-                    "the token's algorithm is " + algorithm + ", but " + keyDescription + " is not for it");
+                    "the token's algorithm is " + algorithm + ", but " + keyName + " is not for it");
         } else if (!key.verifySignature(jws)) {
-            throw new InvalidTokenException("the token's signature does not match " + keyDescription);
+            throw new InvalidTokenException("the token's signature does not match " + keyName);
         }
-        notes.accept("the token is for the resource server '" + server.id() + "', and signed with " + keyDescription
-                + " (" + algorithm + ")");
+        notes.accept("the token is for the resource server '" + server.id() + "', and signed with " + keyName + " ("
+                + algorithm + ")");
         UserName user = extractUserName(notes);
-        ScopeMapper scopeMapper = new ScopeMapper(claims, server, notes);
-        return new Account(user, scopeMapper.tags(), expiresAtMillis, scopeMapper.state());
+        ScopeMapper mapper = new ScopeMapper(claims, server, notes);
+        return new Account(user, mapper.tags(), expiresAtMillis, mapper.state());
     }
 
     private UserName extractUserName(Consumer<String> notes) {

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes by a token's scopes, which the account's state lists without their prefix. A scope with variables is
- * listed a second time, prefixed with {@link #TOPIC_SCOPE_PREFIX} and with the claims substituted. That form only
+ * listed a second time, prefixed with {@link #TOPIC_PREFIX} and with the claims substituted. That form only
  * applies to routing keys. Thread-safe.
  */
 final class TokenAuthorizer implements Authorizer {
-    static final String TOPIC_SCOPE_PREFIX = "topic ";
+    static final String TOPIC_PREFIX = "topic ";
     static final String VHOST_VARIABLE = "{vhost}";
 
     private final List<Scope> scopes = new ArrayList<>();
@@ -31,8 +31,8 @@ final class TokenAuthorizer implements Authorizer {
             Scope scope = Scope.parse(entry);
             if (scope != null) {
                 scopes.add(scope);
-            } else if (entry.startsWith(TOPIC_SCOPE_PREFIX)) {
-                templates.add(entry.substring(TOPIC_SCOPE_PREFIX.length()));
+            } else if (entry.startsWith(TOPIC_PREFIX)) {
+                templates.add(entry.substring(TOPIC_PREFIX.length()));
             }
         }
     }
@@ -42,16 +42,15 @@ final class TokenAuthorizer implements Authorizer {
      * that RabbitMQ would split or decode, and that would therefore not match itself in RabbitMQ.
      */
     static @Nullable String escape(String value) {
-        return value.chars().anyMatch(each -> each == '/' || each == '%' || each == '+')
+        return value.chars().anyMatch(c -> c == '/' || c == '%' || c == '+')
                 ? null
                 : Scope.Glob.literal(value).toString();
     }
 
     @Override
-    public Boolean checkLocally(AccessCheck accessCheck) {
-        return Scope.anyAllows(scopes, accessCheck)
-                || (accessCheck.kind() == AccessCheck.Kind.TOPIC
-                        && Scope.anyAllows(topicScopes(accessCheck.vhost()), accessCheck));
+    public Boolean checkLocally(AccessCheck check) {
+        return Scope.anyAllows(scopes, check)
+                || (check.kind() == AccessCheck.Kind.TOPIC && Scope.anyAllows(topicScopes(check.vhost()), check));
     }
 
     private List<Scope> topicScopes(VhostName vhost) {
@@ -61,8 +60,9 @@ final class TokenAuthorizer implements Authorizer {
             cached = new ExpandedScopes(
                     vhost,
                     templates.stream()
-                            .filter(each -> value != null || !each.contains(VHOST_VARIABLE))
-                            .map(each -> Scope.parse(value == null ? each : each.replace(VHOST_VARIABLE, value)))
+                            .filter(template -> value != null || !template.contains(VHOST_VARIABLE))
+                            .map(template ->
+                                    Scope.parse(value == null ? template : template.replace(VHOST_VARIABLE, value)))
                             .filter(Objects::nonNull)
                             .toList());
             expanded = cached;
@@ -87,23 +87,23 @@ final class TokenAuthorizer implements Authorizer {
     }
 
     private static boolean coversNames(Scope scope, Scope other) {
-        List<String> pieces = other.name().literals();
+        List<String> literals = other.name().literals();
         return scope.permission() == other.permission()
                 && (scope.name().equals(Scope.Glob.ANY)
                         || scope.name().equals(other.name())
-                        || (pieces.size() == 1 && scope.name().matches(pieces.get(0))));
+                        || (literals.size() == 1 && scope.name().matches(literals.get(0))));
     }
 
     @Override
-    public String refusalHint(AccessCheck deniedCheck) {
-        if (deniedCheck.kind() == AccessCheck.Kind.VHOST) {
+    public String refusalHint(AccessCheck denied) {
+        if (denied.kind() == AccessCheck.Kind.VHOST) {
             return "the token has no scope for this vhost";
         }
         Scope requiredScope = new Scope(
-                deniedCheck.permission(),
-                Scope.Glob.literal(deniedCheck.vhost().value()),
-                Scope.Glob.literal(deniedCheck.name()),
-                deniedCheck.kind() == AccessCheck.Kind.TOPIC ? Scope.Glob.literal(deniedCheck.routingKey()) : null);
+                denied.permission(),
+                Scope.Glob.literal(denied.vhost().value()),
+                Scope.Glob.literal(denied.name()),
+                denied.kind() == AccessCheck.Kind.TOPIC ? Scope.Glob.literal(denied.routingKey()) : null);
         return "the token has no scope " + requiredScope;
     }
 }

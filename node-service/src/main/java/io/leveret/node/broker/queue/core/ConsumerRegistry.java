@@ -79,7 +79,7 @@ final class ConsumerRegistry {
             selectActiveConsumer();
         }
         Set<Runnable> listeners = demandListeners;
-        if (listeners != null && consumers.stream().allMatch(each -> each.priority() < 0)) {
+        if (listeners != null && consumers.stream().allMatch(consumer -> consumer.priority() < 0)) {
             demandListeners = null;
             listeners.forEach(Runnable::run);
         }

@@ -37,7 +37,7 @@ final class DeadLetterForwarder {
     private static final int GUARANTEED_BYTES = 4 << 10;
 
     private static final long STALL_CHECK_NANOS = 1_000_000_000;
-    private static final int STALLED_AFTER_CHECKS = 2;
+    private static final int STALL_CHECKS = 2;
     /** Number of stall checks without a commit after which publishes are no longer throttled. */
     private static final int MAX_THROTTLED_CHECKS = 5;
 
@@ -64,7 +64,7 @@ final class DeadLetterForwarder {
     private long stalledBytes;
 
     private boolean isStallCheckScheduled;
-    private int checksSinceCommit;
+    private int idleChecks;
     /** Set when the dead letters of refused publishes exceed {@link #memory}; cleared once none is in flight. */
     private boolean isOverflowing;
 
@@ -168,7 +168,7 @@ final class DeadLetterForwarder {
 
     /** See {@link QueueLeader#throttlePublishes}. */
     boolean throttlePublishes(Runnable onEnd) {
-        boolean isThrottled = isOverflowing && checksSinceCommit < MAX_THROTTLED_CHECKS;
+        boolean isThrottled = isOverflowing && idleChecks < MAX_THROTTLED_CHECKS;
         if (isThrottled) {
             onThrottleEnd = onEnd;
         }
@@ -193,7 +193,7 @@ final class DeadLetterForwarder {
                 waiting.remove();
                 continue;
             }
-            long bytes = (long) LiveMessage.ESTIMATED_OVERHEAD_BYTES + entry.bytes();
+            long bytes = (long) LiveMessage.OVERHEAD_BYTES + entry.bytes();
             if (isStalledLimitReached(bytes) || !(inFlight + batch.size() > 0 ? tryReserve(bytes) : claim(bytes))) {
                 break;
             }
@@ -240,12 +240,10 @@ final class DeadLetterForwarder {
         if (isClosed) {
             return;
         }
-        if (++checksSinceCommit >= MAX_THROTTLED_CHECKS) {
+        if (++idleChecks >= MAX_THROTTLED_CHECKS) {
             endThrottle();
         }
-        if (checksSinceCommit >= STALLED_AFTER_CHECKS
-                && pool.hasWaiters(Use.DEAD_LETTERS)
-                && tryReserveStalled(activeBytes)) {
+        if (idleChecks >= STALL_CHECKS && pool.hasWaiters(Use.DEAD_LETTERS) && tryReserveStalled(activeBytes)) {
             memory.release(activeBytes);
             activeBytes = 0;
         }
@@ -273,7 +271,7 @@ final class DeadLetterForwarder {
             stalledBytes -= bytes - active;
             stalledMemory.release(bytes - active);
         }
-        checksSinceCommit = 0;
+        idleChecks = 0;
     }
 
     private boolean tryReserve(long bytes) {

@@ -45,9 +45,9 @@ final class DeliveryCounter {
         if (count == null) {
             return message;
         }
-        byte[] header = MessageProperties.of(message).toBuilder()
+        byte[] raw = MessageProperties.of(message).toBuilder()
                 .changeHeaders(Set.of(), Map.of(HEADER, count))
                 .toBytes();
-        return new Message(message.exchange(), message.routingKey(), header, message.body(), message.isPersistent());
+        return new Message(message.exchange(), message.routingKey(), raw, message.body(), message.isPersistent());
     }
 }

@@ -226,7 +226,7 @@ final class LiveChunk {
     int memoryBytes(int slot) {
         Message message = message(slot);
         return message == null
-                ? LiveMessage.ESTIMATED_OVERHEAD_BYTES + headerBytes(slot) + bodyBytes(slot)
+                ? LiveMessage.OVERHEAD_BYTES + headerBytes(slot) + bodyBytes(slot)
                 : message.memoryBytes();
     }
 

@@ -28,7 +28,7 @@ public record LiveMessage(
 
     static final int LONG_HEADER_BYTES = 1024;
     /** Estimated memory use of a typical message, excluding its body and long properties. */
-    static final int ESTIMATED_OVERHEAD_BYTES = 256;
+    static final int OVERHEAD_BYTES = 256;
     /** Position of a message that is not in the journal yet, and whose body must therefore stay in memory. */
     public static final long NO_POSITION = 0;
     /** Deadline of a message that does not expire. */

@@ -248,13 +248,13 @@ public final class LiveMessages {
                         && position <= oldPositions[oldPositions.length - 1]
                         && chunk.isLive(slot)) {
                     // Messages are usually in journal order, so try the next position first.
-                    int matchIndex = next < oldPositions.length && oldPositions[next] == position
+                    int match = next < oldPositions.length && oldPositions[next] == position
                             ? next
                             : Arrays.binarySearch(oldPositions, position);
-                    if (matchIndex >= 0) {
-                        chunk.setPosition(slot, newPositions[matchIndex]);
-                        isFound[matchIndex] = true;
-                        next = matchIndex + 1;
+                    if (match >= 0) {
+                        chunk.setPosition(slot, newPositions[match]);
+                        isFound[match] = true;
+                        next = match + 1;
                     }
                 }
             }

@@ -36,8 +36,8 @@ public final class QueueEventCodec {
     private static final int SETTLED = 2;
     private static final int PURGED = 3;
 
-    private static final int IS_PERSISTENT = 1;
-    private static final int IS_RESENT = 2;
+    private static final int PERSISTENT = 1;
+    private static final int RESENT = 2;
     private static final int HAS_ORIGIN = 4;
     private static final int HAS_PRIORITY = 8;
     private static final int HAS_DEADLINE = 16;
@@ -48,46 +48,46 @@ public final class QueueEventCodec {
     private QueueEventCodec() {}
 
     /** Writes the prefix of an event, which is everything except its message's header and body. */
-    public static void writePrefix(RecordWriter writer, QueueEvent event) {
+    public static void writePrefix(RecordWriter out, QueueEvent event) {
         if (event instanceof Published published) {
-            putPublished(writer, published);
+            putPublished(out, published);
         } else if (event instanceof Settled settled) {
-            writer.putByte(VERSION << 4 | SETTLED);
-            writer.putByte(settled.why().ordinal());
-            putRanges(writer, settled.ids());
+            out.putByte(VERSION << 4 | SETTLED);
+            out.putByte(settled.why().ordinal());
+            putRanges(out, settled.ids());
         } else {
-            writer.putByte(VERSION << 4 | PURGED);
-            putRanges(writer, ((Purged) event).ids());
+            out.putByte(VERSION << 4 | PURGED);
+            putRanges(out, ((Purged) event).ids());
         }
     }
 
-    private static void putPublished(RecordWriter writer, Published event) {
+    private static void putPublished(RecordWriter out, Published event) {
         Message message = event.message();
         PublishId publishId = event.origin();
-        int flags = (message.isPersistent() ? IS_PERSISTENT : 0)
-                | (event.isResent() ? IS_RESENT : 0)
+        int flags = (message.isPersistent() ? PERSISTENT : 0)
+                | (event.isResent() ? RESENT : 0)
                 | (publishId != null ? HAS_ORIGIN : 0)
                 | (event.priority() != 0 ? HAS_PRIORITY : 0)
                 | (event.expiresAtMillis() != LiveMessage.NEVER ? HAS_DEADLINE : 0);
-        writer.putByte(VERSION << 4 | PUBLISHED);
-        writer.putByte(flags);
+        out.putByte(VERSION << 4 | PUBLISHED);
+        out.putByte(flags);
         if (event.priority() != 0) {
-            writer.putByte(event.priority());
+            out.putByte(event.priority());
         }
         if (event.expiresAtMillis() != LiveMessage.NEVER) {
-            writer.putFixedLong(event.expiresAtMillis());
+            out.putFixedLong(event.expiresAtMillis());
         }
         if (publishId != null) {
-            writer.putVarint(publishId.node());
-            writer.putVarint(publishId.boot());
-            writer.putVarint(publishId.channel());
-            writer.putVarint(publishId.number());
-            writer.putVarint(event.floor());
+            out.putVarint(publishId.node());
+            out.putVarint(publishId.boot());
+            out.putVarint(publishId.channel());
+            out.putVarint(publishId.number());
+            out.putVarint(event.floor());
         }
-        writer.putShortText(message.exchange());
-        writer.putShortText(message.routingKey());
-        writer.putVarint(message.header().length);
-        writer.putVarint(message.body().length);
+        out.putShortText(message.exchange());
+        out.putShortText(message.routingKey());
+        out.putVarint(message.header().length);
+        out.putVarint(message.body().length);
     }
 
     /**
@@ -95,82 +95,82 @@ public final class QueueEventCodec {
      *
      * @throws CodecException if the bytes are not a valid event
      */
-    public static QueueEvent decode(RecordReader source) {
-        int versionAndType = source.getByte();
+    public static QueueEvent decode(RecordReader in) {
+        int versionAndType = in.getByte();
         if (versionAndType >>> 4 != VERSION) {
             throw CodecException.unknown("event of version", versionAndType >>> 4);
         }
         QueueEvent event;
         switch (versionAndType & 15) {
             case PUBLISHED:
-                event = getPublished(source);
+                event = getPublished(in);
                 break;
             case SETTLED:
-                int reason = source.getByte();
+                int reason = in.getByte();
                 if (reason >= REASONS.length) {
                     throw CodecException.unknown("unknown reason", reason);
                 }
-                event = new Settled(getRanges(source), REASONS[reason]);
+                event = new Settled(getRanges(in), REASONS[reason]);
                 break;
             case PURGED:
-                event = new Purged(getRanges(source));
+                event = new Purged(getRanges(in));
                 break;
             default:
                 throw CodecException.unknown("event of type", versionAndType & 15);
         }
-        source.expectEnd();
+        in.expectEnd();
         return event;
     }
 
-    private static Published getPublished(RecordReader source) {
-        int flags = source.getByte();
+    private static Published getPublished(RecordReader in) {
+        int flags = in.getByte();
         if ((flags & ~KNOWN_FLAGS) != 0) {
             throw CodecException.unknown("unknown flags", flags);
         }
-        int priority = (flags & HAS_PRIORITY) != 0 ? source.getByte() : 0;
+        int priority = (flags & HAS_PRIORITY) != 0 ? in.getByte() : 0;
         long deadline = LiveMessage.NEVER;
         if ((flags & HAS_DEADLINE) != 0) {
 
-            deadline = source.getFixedLong();
+            deadline = in.getFixedLong();
         }
         PublishId publishId = null;
         long floor = 0;
         if ((flags & HAS_ORIGIN) != 0) {
-            publishId = new PublishId(source.getInt(), source.getVarint(), source.getVarint(), source.getVarint());
-            floor = source.getVarint();
+            publishId = new PublishId(in.getInt(), in.getVarint(), in.getVarint(), in.getVarint());
+            floor = in.getVarint();
         }
-        String exchange = source.getShortText();
-        String routingKey = source.getShortText();
-        int headerLength = source.getInt();
-        int bodyLength = source.getInt();
-        byte[] header = source.getRaw(headerLength);
-        byte[] body = source.getRaw(bodyLength);
-        Message message = new Message(exchange, routingKey, header, body, (flags & IS_PERSISTENT) != 0);
+        String exchange = in.getShortText();
+        String routingKey = in.getShortText();
+        int headerLength = in.getInt();
+        int bodyLength = in.getInt();
+        byte[] header = in.getRaw(headerLength);
+        byte[] body = in.getRaw(bodyLength);
+        Message message = new Message(exchange, routingKey, header, body, (flags & PERSISTENT) != 0);
         return new Published(
-                message.withOrigin(publishId), publishId, floor, (flags & IS_RESENT) != 0, priority, deadline);
+                message.withPublishId(publishId), publishId, floor, (flags & RESENT) != 0, priority, deadline);
     }
 
-    private static void putRanges(RecordWriter target, IdRangeSet ids) {
-        target.putVarint(ids.rangeCount());
+    private static void putRanges(RecordWriter out, IdRangeSet ids) {
+        out.putVarint(ids.rangeCount());
         long epoch = 0;
         for (int range = 0; range < ids.rangeCount(); range++) {
             long epochDelta = ids.epoch(range) - epoch;
-            target.putVarint(epochDelta << 1 ^ epochDelta >> 63);
-            target.putVarint(ids.firstIndex(range));
-            target.putVarint(ids.lastIndex(range) - ids.firstIndex(range));
+            out.putVarint(epochDelta << 1 ^ epochDelta >> 63);
+            out.putVarint(ids.firstIndex(range));
+            out.putVarint(ids.lastIndex(range) - ids.firstIndex(range));
             epoch = ids.epoch(range);
         }
     }
 
-    private static IdRangeSet getRanges(RecordReader source) {
-        int count = source.getCount();
+    private static IdRangeSet getRanges(RecordReader in) {
+        int count = in.getCount();
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
         long epoch = 0;
         for (int range = 0; range < count; range++) {
-            long zigzag = source.getVarint();
+            long zigzag = in.getVarint();
             epoch += zigzag >>> 1 ^ -(zigzag & 1);
-            long first = source.getVarint();
-            long extraIds = source.getVarint();
+            long first = in.getVarint();
+            long extraIds = in.getVarint();
             if (first < 0 || extraIds < 0 || first + extraIds < first) {
                 throw new CodecException("a run that ends before it starts");
             }

@@ -53,14 +53,14 @@ public final class QueueLeader {
     private final ReadySet readySet;
     private final ReadAhead readAhead;
     private final SettleBatch settleBatch;
-    private final DeadLetterForwarder deadLetterForwarder;
+    private final DeadLetterForwarder deadLetters;
     private final MessageRemover remover;
     private final QueueExpiry expiry;
     private final ConsumerRegistry consumers;
     private final QueueCounters counters = new QueueCounters();
     private final ArrayDeque<PendingGet> pendingGets = new ArrayDeque<>();
     private final List<SubscriptionState> subscriptionsToFlush = new ArrayList<>();
-    private final SubscriptionCallbacks subscriptionCallbacks = new SubscriptionCallbacks();
+    private final SubscriptionCallbacks callbacks = new SubscriptionCallbacks();
     private final DeliveryCounter deliveryCounter;
     private final Runnable turnTask = this::runTurn;
     private QueueSettings settings;
@@ -72,7 +72,7 @@ public final class QueueLeader {
     private MessageId lastPublished;
     private long lastUsedMillis;
     /** The pending publish, which is refused unless the current turn makes room for it. */
-    private @Nullable Message incomingMessage;
+    private @Nullable Message incoming;
 
     /**
      * The collaborators and initial state of a leader.
@@ -95,27 +95,26 @@ public final class QueueLeader {
             @Nullable IdRangeSet deliveredIds,
             QueueDeletionListener deletionListener) {}
 
-    public QueueLeader(Dependencies dependencies, QueueSettings settings) {
-        executor = dependencies.executor();
-        clock = dependencies.clock();
-        live = dependencies.state().live();
+    public QueueLeader(Dependencies deps, QueueSettings settings) {
+        executor = deps.executor();
+        clock = deps.clock();
+        live = deps.state().live();
         deliveryCounter = new DeliveryCounter(live);
-        log = dependencies.log();
-        deletionListener = dependencies.deletionListener();
-        readySet = new ReadySet(live, dependencies.lastInheritedId(), dependencies.deliveredIds());
-        readAhead = new ReadAhead(executor, live, dependencies.reader(), dependencies.memory(), this::scheduleTurn);
+        log = deps.log();
+        deletionListener = deps.deletionListener();
+        readySet = new ReadySet(live, deps.lastInheritedId(), deps.deliveredIds());
+        readAhead = new ReadAhead(executor, live, deps.reader(), deps.memory(), this::scheduleTurn);
         settleBatch = new SettleBatch(log);
-        deadLetterForwarder = new DeadLetterForwarder(
+        deadLetters = new DeadLetterForwarder(
                 executor,
                 live,
-                dependencies.reader(),
-                dependencies.deadLetterSink(),
-                dependencies.memory().pool(),
+                deps.reader(),
+                deps.deadLetterSink(),
+                deps.memory().pool(),
                 settleBatch,
                 this::scheduleTurn);
-        remover = new MessageRemover(
-                executor, clock, readySet, settleBatch, deadLetterForwarder, settings, this::scheduleTurn);
-        lastPublished = dependencies.lastInheritedId();
+        remover = new MessageRemover(executor, clock, readySet, settleBatch, deadLetters, settings, this::scheduleTurn);
+        lastPublished = deps.lastInheritedId();
         consumers = new ConsumerRegistry(settings.isSingleActive());
         expiry = new QueueExpiry(executor, clock, () -> consumers.count() == 0, deletionListener::onExpired);
         expiry.configure(settings.expiresMillis());
@@ -150,7 +149,7 @@ public final class QueueLeader {
         executor.assertInExecutor();
         if (!remover.mayDropHead() && !tryMakeRoomFor(message)) {
             if (settings.overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX && settings.hasDeadLetterExchange()) {
-                deadLetterForwarder.sendRefusedPublish(message);
+                deadLetters.sendRefusedPublish(message);
             }
             return null;
         }
@@ -164,14 +163,14 @@ public final class QueueLeader {
      * @param onEnd runs when the throttling ends; replaces the callback of an earlier call
      */
     public boolean throttlePublishes(Runnable onEnd) {
-        return deadLetterForwarder.throttlePublishes(onEnd);
+        return deadLetters.throttlePublishes(onEnd);
     }
 
     /** Appends a saved message, even if the queue is full, and marks it as redelivered. */
     public void restore(SavedMessage saved, PublishId publishId) {
         executor.assertInExecutor();
         Long deadline = saved.expiresAtMillis();
-        Message message = saved.message().asPersistent().withOrigin(publishId);
+        Message message = saved.message().asPersistent().withPublishId(publishId);
         append(
                 message,
                 publishId,
@@ -194,9 +193,9 @@ public final class QueueLeader {
             return true;
         }
         // Deliveries at the end of the batch may make room, so run them now.
-        incomingMessage = message;
+        incoming = message;
         runTurn();
-        incomingMessage = null;
+        incoming = null;
         return fits(message);
     }
 
@@ -220,14 +219,14 @@ public final class QueueLeader {
 
     /** Whether any dead letters are in flight that would be dropped if their targets refused them. */
     public boolean hasDeadLettersAtRisk() {
-        return !settings.isAtLeastOnce() && deadLetterForwarder.hasInFlight();
+        return !settings.isAtLeastOnce() && deadLetters.hasInFlight();
     }
 
     /** Opens a subscription, or throws {@code SubscriptionRefusedException} if it conflicts with exclusive use. */
     public LeaderSubscription subscribe(Subscriber subscriber, SubscriptionOptions options) {
         executor.assertInExecutor();
         consumers.checkExclusivity(options);
-        SubscriptionState subscription = new SubscriptionState(subscriptionCallbacks, executor, subscriber, options);
+        SubscriptionState subscription = new SubscriptionState(callbacks, executor, subscriber, options);
         consumers.add(subscription);
         scheduleTurn();
         return subscription;
@@ -325,7 +324,7 @@ public final class QueueLeader {
             }
         }
         settleBatch.flush();
-        deadLetterForwarder.onLogged(settleBatch.lastEventId());
+        deadLetters.onLogged(settleBatch.lastEventId());
         for (int i = 0; i < subscriptionsToFlush.size(); i++) {
             subscriptionsToFlush.get(i).flush();
         }
@@ -357,7 +356,7 @@ public final class QueueLeader {
         DeliveryScheduler scheduler = consumers.scheduler();
         if (isClosed || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
-        } else if (remover.isHeadExpired() || deadLetterForwarder.shouldPauseDeliveries()) {
+        } else if (remover.isHeadExpired() || deadLetters.shouldPauseDeliveries()) {
             return false;
         }
         Message message = acquireFirst();
@@ -383,15 +382,15 @@ public final class QueueLeader {
 
     /** Whether waiting for memory would drop the first message, or refuse a publish. */
     private boolean mustDeliverHeadNow() {
-        return remover.isHeadAboutToBeRemoved() || (incomingMessage != null && !fits(incomingMessage));
+        return remover.isHeadAboutToBeRemoved() || (incoming != null && !fits(incoming));
     }
 
     private void deliverFirst(SubscriptionState subscription, Message message) {
         boolean isRedelivered = readySet.isRedelivered();
         long epoch = readySet.first().epoch;
         long index = readySet.first().index;
-        boolean wasReadFromDisk = readySet.takeFirst();
-        if (wasReadFromDisk) {
+        boolean wasReadBack = readySet.takeFirst();
+        if (wasReadBack) {
             readAhead.onDelivered();
         }
         counters.recordDelivery(subscription.options(), isRedelivered);
@@ -399,8 +398,7 @@ public final class QueueLeader {
             settleBatch.add(epoch, index, QueueEvent.Reason.ACKED);
         }
         subscription.deliver(deliveryCounter.withDeliveryCount(message, epoch, index), epoch, index, isRedelivered);
-        if ((wasReadFromDisk || ReadAhead.needsReservation(message))
-                && subscription.addReserved(message.memoryBytes())) {
+        if ((wasReadBack || ReadAhead.needsReservation(message)) && subscription.addReserved(message.memoryBytes())) {
             readAhead.addInFlight(message.memoryBytes());
         }
     }
@@ -493,7 +491,7 @@ public final class QueueLeader {
      */
     public void onCommitted(MessageId commitPoint, MessageId logEnd) {
         executor.assertInExecutor();
-        deadLetterForwarder.onCommitted(commitPoint, logEnd);
+        deadLetters.onCommitted(commitPoint, logEnd);
     }
 
     /**
@@ -569,7 +567,7 @@ public final class QueueLeader {
     public QueueStatistics statistics() {
         executor.assertInExecutor();
         QueueCounts counts = flushAndCount();
-        return counters.toStatistics(counts, live, deadLetterForwarder.count(), lastUsedMillis, consumers);
+        return counters.toStatistics(counts, live, deadLetters.count(), lastUsedMillis, consumers);
     }
 
     /** Stops deliveries until {@link #resume}, because another node may have become the leader. */
@@ -591,7 +589,7 @@ public final class QueueLeader {
         executor.assertInExecutor();
         isClosed = true;
         readAhead.close();
-        deadLetterForwarder.close();
+        deadLetters.close();
         remover.cancelTimer();
         expiry.stop();
         consumers.subscriptions().forEach(SubscriptionState::abort);
@@ -602,11 +600,11 @@ public final class QueueLeader {
 
     /** Ends the leadership, and cancels all subscriptions with the given reason. */
     public void cancelAndClose(Subscriber.CancelReason reason) {
-        List<SubscriptionState> openSubscriptions = consumers.subscriptions().stream()
+        List<SubscriptionState> open = consumers.subscriptions().stream()
                 .filter(SubscriptionState::isOpen)
                 .toList();
         close();
-        for (SubscriptionState subscription : openSubscriptions) {
+        for (SubscriptionState subscription : open) {
             subscription.runAfterDeliveries(() -> subscription.subscriber().onCancelled(reason));
         }
     }

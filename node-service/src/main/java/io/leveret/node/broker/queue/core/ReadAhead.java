@@ -36,7 +36,7 @@ final class ReadAhead {
     private final LiveMessages live;
     private final BodyReader reader;
     private final DeliveryMemory memory;
-    private final Runnable scheduleTurn;
+    private final Runnable wakeup;
     private final MessageCursor readCursor = new MessageCursor();
     /** The ids of the messages read from disk. Some may have been delivered since. */
     private final List<MessageId> loadedIds = new ArrayList<>();
@@ -59,18 +59,13 @@ final class ReadAhead {
     private int idleChecks;
     private boolean isIdleCheckScheduled;
 
-    /** @param scheduleTurn called when messages were read, or memory was granted */
-    ReadAhead(
-            SerialExecutor executor,
-            LiveMessages live,
-            BodyReader reader,
-            DeliveryMemory memory,
-            Runnable scheduleTurn) {
+    /** @param wakeup called when messages were read, or memory was granted */
+    ReadAhead(SerialExecutor executor, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
         this.executor = executor;
         this.live = live;
         this.reader = reader;
         this.memory = memory;
-        this.scheduleTurn = scheduleTurn;
+        this.wakeup = wakeup;
     }
 
     /** Whether the delivery of a resident message needs a reservation. */
@@ -124,7 +119,7 @@ final class ReadAhead {
     private void onGranted(Reservation reservation) {
         if (reservation == pendingReservation) {
             isGranted = true;
-            scheduleTurn.run();
+            wakeup.run();
         }
     }
 
@@ -226,7 +221,7 @@ final class ReadAhead {
     private void endRead() {
         isReading = false;
         if (!isClosed) {
-            scheduleTurn.run();
+            wakeup.run();
         }
     }
 

@@ -16,7 +16,7 @@ final class AwaitedJoins {
     /** The placement at the last {@link #update}. */
     private ReplicaSet previousPlacement;
     /** The nodes being waited for, or null while enough replicas are in sync. */
-    private @Nullable List<Integer> awaitedNodes;
+    private @Nullable List<Integer> awaited;
 
     private @Nullable Long waitStartNanos;
 
@@ -26,13 +26,13 @@ final class AwaitedJoins {
     }
 
     /** Must be called whenever the placement or the required number of in-sync replicas changes. */
-    void update(int requiredInSync) {
+    void update(int required) {
         ReplicaSet placement = inSync.placement();
-        if (placement.inSyncCount() >= requiredInSync) {
-            awaitedNodes = null;
+        if (placement.inSyncCount() >= required) {
+            awaited = null;
             waitStartNanos = null;
-        } else if (awaitedNodes == null) {
-            awaitedNodes = placement.replicas().stream()
+        } else if (awaited == null) {
+            awaited = placement.replicas().stream()
                     .filter(replica -> !replica.isInSync() && !previousPlacement.isInSync(replica.node()))
                     .map(ReplicaSet.Replica::node)
                     .toList();
@@ -41,22 +41,22 @@ final class AwaitedJoins {
     }
 
     void tick(long nowNanos, long deadlineNanos) {
-        if (awaitedNodes == null) {
+        if (awaited == null) {
             return;
         }
         if (waitStartNanos == null) {
             waitStartNanos = nowNanos;
         } else if (nowNanos - waitStartNanos >= deadlineNanos) {
-            awaitedNodes = List.of();
+            awaited = List.of();
         }
     }
 
     /** Returns whether the awaited mirrors can still bring the in-sync set up to the required size. */
-    boolean canReach(int requiredInSync) {
-        return awaitedNodes != null
+    boolean canReach(int required) {
+        return awaited != null
                 && inSync.placement().inSyncCount()
-                                + awaitedNodes.stream().filter(this::mayJoin).count()
-                        >= requiredInSync;
+                                + awaited.stream().filter(this::mayJoin).count()
+                        >= required;
     }
 
     private boolean mayJoin(int node) {

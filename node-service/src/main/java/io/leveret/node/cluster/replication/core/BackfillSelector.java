@@ -13,13 +13,12 @@ public final class BackfillSelector {
     private BackfillSelector() {}
 
     /** Returns the oldest live messages among the ids, up to both limits. The first one is always included. */
-    public static List<LiveMessage> selectBatch(
-            LiveMessages live, IdRangeSet missingIds, long maxMessages, long maxBytes) {
+    public static List<LiveMessage> selectBatch(LiveMessages live, IdRangeSet ids, long maxMessages, long maxBytes) {
         List<LiveMessage> selected = new ArrayList<>();
         long bytes = 0;
         MessageId after = MessageId.ZERO;
         while (selected.size() < maxMessages && bytes < maxBytes) {
-            LiveMessage next = firstAfter(live, missingIds, after);
+            LiveMessage next = firstAfter(live, ids, after);
             if (next == null) {
                 break;
             }
@@ -37,15 +36,15 @@ public final class BackfillSelector {
      * Returns the first live message among the ids that follows {@code after}, or null. Settled messages are skipped.
      * They still count as missing on a mirror until the settlement is committed, because a new leader may undo it.
      */
-    public static @Nullable LiveMessage firstAfter(LiveMessages live, IdRangeSet missingIds, MessageId after) {
+    public static @Nullable LiveMessage firstAfter(LiveMessages live, IdRangeSet ids, MessageId after) {
         MessageId cursor = after;
         while (true) {
-            MessageId candidate = missingIds.firstAfter(cursor);
+            MessageId candidate = ids.firstAfter(cursor);
             if (candidate == null) {
                 return null;
             }
             LiveMessage message = live.next(new MessageId(candidate.epoch(), candidate.index() - 1));
-            if (message == null || missingIds.contains(message.id())) {
+            if (message == null || ids.contains(message.id())) {
                 return message;
             }
             cursor = message.id();

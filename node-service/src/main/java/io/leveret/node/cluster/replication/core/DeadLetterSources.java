@@ -51,7 +51,7 @@ final class DeadLetterSources {
 
     /** Removes the dedupe entries of dead letters that have permanently left their source. */
     void onDeadLettersSettled(OriginMessage.DeadLettersSettled settled) {
-        if (log.state().dedupeTables().deadLetterSources().contains(settled.source())) {
+        if (log.state().dedupe().deadLetterSources().contains(settled.source())) {
             log.appendEvent(new ReplicaRecord.DeadLettersSettled(
                     log.nextId(), settled.source(), settled.floor(), settled.deadLetters()));
         }
@@ -60,7 +60,7 @@ final class DeadLetterSources {
     /** Removes the state of deleted source queues, whose dead letters can no longer be resent. */
     void removeDeletedSources() {
         epochsBySource.keySet().removeIf(output::isDeleted);
-        for (long source : log.state().dedupeTables().deadLetterSources()) {
+        for (long source : log.state().dedupe().deadLetterSources()) {
             if (output.isDeleted(source)) {
                 log.appendEvent(new ReplicaRecord.DeadLettersSettled(log.nextId(), source, MAX_ID, new IdRangeSet()));
             }

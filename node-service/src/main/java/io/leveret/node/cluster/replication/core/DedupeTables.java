@@ -92,14 +92,11 @@ public final class DedupeTables {
     IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         IdRangeSet duplicates = new IdRangeSet();
         if (previousTables != null) {
-            for (DedupeChannel channel : previousTables.channels.values()) {
-                channel.forEach((number, id) -> {
-                    MessageId existingId = acceptedId(
-                            new PublishId(channel.key.node(), channel.key.boot(), channel.key.channel(), number));
-                    if (existingId != null
-                            && !existingId.equals(id)
-                            && knownIds.contains(existingId)
-                            && isLive.test(id)) {
+            for (DedupeChannel table : previousTables.channels.values()) {
+                table.forEach((number, id) -> {
+                    MessageId existing =
+                            acceptedId(new PublishId(table.key.node(), table.key.boot(), table.key.channel(), number));
+                    if (existing != null && !existing.equals(id) && knownIds.contains(existing) && isLive.test(id)) {
                         duplicates.add(id);
                     }
                 });
@@ -121,11 +118,11 @@ public final class DedupeTables {
      * because they may have been settled only as duplicates of a message that this replica lacks.
      */
     private void addLiveEntries(DedupeTables other, Predicate<MessageId> isLive, Predicate<MessageId> isValid) {
-        for (DedupeChannel each : other.channels.values()) {
-            each.forEach((number, id) -> {
-                PublishId publishId = new PublishId(each.key.node(), each.key.boot(), each.key.channel(), number);
-                MessageId existingId = acceptedId(publishId);
-                if (isLive.test(id) && (existingId == null || !isValid.test(existingId))) {
+        for (DedupeChannel table : other.channels.values()) {
+            table.forEach((number, id) -> {
+                PublishId publishId = new PublishId(table.key.node(), table.key.boot(), table.key.channel(), number);
+                MessageId existing = acceptedId(publishId);
+                if (isLive.test(id) && (existing == null || !isValid.test(existing))) {
                     DedupeChannel channel = getOrCreateChannel(publishId);
                     channel.put(number, id.epoch(), id.index());
                     channel.highestNumber = Math.max(channel.highestNumber, number);
@@ -133,8 +130,8 @@ public final class DedupeTables {
             });
         }
         other.resent.forEach((publishId, id) -> {
-            MessageId existingId = resent.get(publishId);
-            if (isLive.test(id) && (existingId == null || !isValid.test(existingId))) {
+            MessageId existing = resent.get(publishId);
+            if (isLive.test(id) && (existing == null || !isValid.test(existing))) {
                 recordResent(publishId, id);
             }
         });
@@ -153,17 +150,17 @@ public final class DedupeTables {
      * @return the state that {@link #undoThaw} needs to undo this call
      */
     FreezeState thaw() {
-        FreezeState freezeState = new FreezeState(frozenEpoch, resent, duplicateIds);
+        FreezeState state = new FreezeState(frozenEpoch, resent, duplicateIds);
         frozenEpoch = 0;
         duplicateIds = new IdRangeSet();
         resent = new LinkedHashMap<>();
-        return freezeState;
+        return state;
     }
 
-    void undoThaw(FreezeState freezeState) {
-        frozenEpoch = freezeState.epoch();
-        resent = freezeState.resent();
-        duplicateIds = freezeState.duplicateIds();
+    void undoThaw(FreezeState state) {
+        frozenEpoch = state.epoch();
+        resent = state.resent();
+        duplicateIds = state.duplicateIds();
     }
 
     /** Removes the closed channels that were retained for a freeze, once its end is committed. */
@@ -249,8 +246,8 @@ public final class DedupeTables {
      */
     boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
         DedupeChannel channel = getOrCreateChannel(publishId);
-        MessageId existingId = channel.get(publishId.number());
-        if (existingId != null && knownIds.contains(existingId)) {
+        MessageId existing = channel.get(publishId.number());
+        if (existing != null && knownIds.contains(existing)) {
             return false;
         }
         channel.put(publishId.number(), id.epoch(), id.index());
@@ -282,11 +279,10 @@ public final class DedupeTables {
 
     /** Visits the publishes of the given messages. Scans all tables, so it must not be used on a hot path. */
     void forEachPublish(IdRangeSet ids, BiConsumer<PublishId, MessageId> visitor) {
-        for (DedupeChannel channel : channels.values()) {
-            channel.forEach((number, id) -> {
+        for (DedupeChannel table : channels.values()) {
+            table.forEach((number, id) -> {
                 if (ids.contains(id)) {
-                    visitor.accept(
-                            new PublishId(channel.key.node(), channel.key.boot(), channel.key.channel(), number), id);
+                    visitor.accept(new PublishId(table.key.node(), table.key.boot(), table.key.channel(), number), id);
                 }
             });
         }
@@ -381,10 +377,8 @@ public final class DedupeTables {
     /** Returns the number of recorded dead letters from a source queue. */
     int deadLetterCount(long source) {
         int count = 0;
-        for (DedupeChannel channel : channels.values()) {
-            count += channel.key.node() == PublishId.DEAD_LETTER_NODE && channel.key.boot() == source
-                    ? channel.count()
-                    : 0;
+        for (DedupeChannel table : channels.values()) {
+            count += table.key.node() == PublishId.DEAD_LETTER_NODE && table.key.boot() == source ? table.count() : 0;
         }
         return count;
     }

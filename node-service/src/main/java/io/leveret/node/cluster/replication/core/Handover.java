@@ -22,15 +22,14 @@ public record Handover(
      * @param placement the placement in which that replica leads a new epoch
      */
     public static Handover of(ReplicaState state, ReplicaSet placement) {
-        ReplicaRecord.MoveAnnounced announcement = state.lastMove();
-        boolean isValid = announcement != null
-                && announcement.isStart()
+        ReplicaRecord.MoveAnnounced move = state.lastMove();
+        boolean isValid = move != null
+                && move.isStart()
                 && placement.lossyEpoch() != placement.epoch()
-                && (announcement.id().epoch() + 1 == placement.epoch()
+                && (move.id().epoch() + 1 == placement.epoch()
                         || !state.rules().isEnabled(ProtocolRule.MOVE_IS_OF_THE_LAST_EPOCH));
-        return announcement == null || !isValid
+        return move == null || !isValid
                 ? new Handover(placement.epoch(), false, null)
-                : new Handover(
-                        announcement.plannedSinceEpoch(), announcement.isSyncRequested(), announcement.delivered());
+                : new Handover(move.plannedSinceEpoch(), move.isSyncRequested(), move.delivered());
     }
 }

@@ -56,7 +56,7 @@ final class InSyncSet {
         placement = newPlacement;
         pendingJoins.values().removeIf(join -> join.version() < newPlacement.version());
         sessions.values().removeIf(session -> !matchesPlacement(session));
-        refreshStreamingSessions();
+        refreshStreaming();
     }
 
     private boolean matchesPlacement(MirrorSession session) {
@@ -83,16 +83,16 @@ final class InSyncSet {
     void open(MirrorSession session) {
         sessions.put(session.node(), session);
         absentSince.remove(session.node());
-        refreshStreamingSessions();
+        refreshStreaming();
     }
 
     void close(int node) {
         if (sessions.remove(node) != null) {
-            refreshStreamingSessions();
+            refreshStreaming();
         }
     }
 
-    void refreshStreamingSessions() {
+    void refreshStreaming() {
         streamingSessions =
                 sessions.values().stream().filter(MirrorSession::isStreaming).toList();
     }
@@ -143,13 +143,13 @@ final class InSyncSet {
                 continue;
             }
             MirrorSession session = sessions.get(node);
-            MessageId mirrorPosition = session == null || !session.isStreaming()
+            MessageId position = session == null || !session.isStreaming()
                     ? MessageId.ZERO
                     : isOnDisk ? session.durable : session.received;
-            if (mirrorPosition.compareTo(min) < 0) {
+            if (position.compareTo(min) < 0) {
                 behindCount++;
                 if (rules.isEnabled(ProtocolRule.COMMIT_NEEDS_ALL) || 2 * behindCount >= replicas.size()) {
-                    min = mirrorPosition;
+                    min = position;
                 }
             }
         }

@@ -36,15 +36,15 @@ final class JournalRecordFilter {
     static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();
         IdRangeSet pagedOutIds = new IdRangeSet();
-        for (LiveMessage each : event.removed) {
-            Message message = each.message();
-            PublishId publishId = message == null || each.isPersistent() ? null : message.origin();
-            if (message == null && !each.isPersistent() && each.hasOrigin()) {
-                pagedOutIds.add(each.id());
+        for (LiveMessage entry : event.removed) {
+            Message message = entry.message();
+            PublishId publishId = message == null || entry.isPersistent() ? null : message.publishId();
+            if (message == null && !entry.isPersistent() && entry.hasOrigin()) {
+                pagedOutIds.add(entry.id());
             } else if (publishId != null) {
-                boolean isResent = each.id().equals(dedupe.resentId(publishId));
-                if (isResent || each.id().equals(dedupe.acceptedId(publishId))) {
-                    publishes.add(new ReplicaRecord.SettledTransients.Publish(publishId, each.id(), isResent));
+                boolean isResent = entry.id().equals(dedupe.resentId(publishId));
+                if (isResent || entry.id().equals(dedupe.acceptedId(publishId))) {
+                    publishes.add(new ReplicaRecord.SettledTransients.Publish(publishId, entry.id(), isResent));
                 }
             }
         }

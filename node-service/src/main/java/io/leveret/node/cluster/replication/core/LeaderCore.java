@@ -38,7 +38,7 @@ public final class LeaderCore implements QueueLog {
     private final long epoch;
     private final Handover handover;
     private final LeaderLog log;
-    private final PublishDeduplicator publishDedupe;
+    private final PublishDeduplicator deduplicator;
     private final ReplicaState state;
     private final LeaderOutput output;
     private final MetadataProposals proposals;
@@ -59,7 +59,7 @@ public final class LeaderCore implements QueueLog {
     private @Nullable OriginChannel cachedChannel;
     private @Nullable MirrorLagDetector lagDetector;
     private boolean isRefusingPublishes;
-    private boolean isDelayingTransientConfirms;
+    private boolean isDelayingTransients;
 
     /**
      * @param state the local replica's state, which this core owns while it leads
@@ -94,7 +94,7 @@ public final class LeaderCore implements QueueLog {
         this.awaitedJoins = new AwaitedJoins(inSync);
         awaitedJoins.update(requiredInSync);
         this.log = new LeaderLog(state, inSync, output, rules);
-        this.publishDedupe = new PublishDeduplicator(log, output, handover.plannedSinceEpoch(), rules);
+        this.deduplicator = new PublishDeduplicator(log, output, handover.plannedSinceEpoch(), rules);
         this.reconciliation = new Reconciliation(log, inSync, settings, output, proposals, rules);
         this.deadLetterSources = new DeadLetterSources(log, output);
         this.onCommitted = reconciliation::onCommitted;
@@ -110,8 +110,8 @@ public final class LeaderCore implements QueueLog {
         if (handover.isSyncRequested()) {
             reconciliation.setSynchronising(true);
         }
-        if (placement.hasAbandoned() && state.dedupeTables().frozenEpoch() < placement.lossyEpoch()) {
-            IdRangeSet duplicates = state.dedupeTables()
+        if (placement.hasAbandoned() && state.dedupe().frozenEpoch() < placement.lossyEpoch()) {
+            IdRangeSet duplicates = state.dedupe()
                     .findDuplicates(state.knownIds(), state.queue().live()::contains);
             log.appendEvent(new ReplicaRecord.Freeze(log.nextId(), placement.lossyEpoch()));
             if (!duplicates.isEmpty()) {
@@ -214,7 +214,7 @@ public final class LeaderCore implements QueueLog {
         OriginChannel channel = channels.computeIfAbsent(open.channel(), OriginChannel::new);
         if (open.session() > channel.session) {
             channel.session = open.session();
-            channel.lastReceivedNumber = 0;
+            channel.lastNumber = 0;
             channel.source = open.source();
             channel.sourceEpoch = open.sourceEpoch();
         }
@@ -241,10 +241,10 @@ public final class LeaderCore implements QueueLog {
             return;
         }
         long number = publish.number();
-        long previousNumber = channel.lastReceivedNumber;
-        channel.lastReceivedNumber = number;
+        long previousNumber = channel.lastNumber;
+        channel.lastNumber = number;
         boolean isPersistent = publish.message().isPersistent() && state.isDurable();
-        MessageId awaitedEvent = publishDedupe.process(publish, channel);
+        MessageId awaitedEvent = deduplicator.process(publish, channel);
         if (awaitedEvent == null) {
             output.sendResult(key, number, number, false);
         } else if (isPersistent && rules.isEnabled(ProtocolRule.PERSISTENT_WAITS_FOR_DISK)) {
@@ -261,8 +261,8 @@ public final class LeaderCore implements QueueLog {
             refuse(settle);
             return;
         }
-        long previousNumber = channel.lastReceivedNumber;
-        channel.lastReceivedNumber = settle.number();
+        long previousNumber = channel.lastNumber;
+        channel.lastNumber = settle.number();
         boolean isKnown = canConfirmAcks(settle.ids());
         output.settle(settle.ids());
         if (!isKnown && rules.isEnabled(ProtocolRule.TX_ACKS_OF_UNKNOWN_ARE_REFUSED)) {
@@ -283,7 +283,7 @@ public final class LeaderCore implements QueueLog {
     private boolean canConfirmAcks(IdRangeSet ids) {
         boolean[] isSafe = {
             ids.minus(state.knownIds()).isEmpty()
-                    && ids.intersection(state.dedupeTables().duplicateIds()).isEmpty()
+                    && ids.intersection(state.dedupe().duplicateIds()).isEmpty()
         };
         ids.forEachRange((fromEpoch, fromIndex, toEpoch, toIndex) -> {
             MessageId from = new MessageId(
@@ -304,12 +304,12 @@ public final class LeaderCore implements QueueLog {
             refuse(close);
             return;
         }
-        DedupeChannel table = state.dedupeTables().channel(close.channel());
+        DedupeChannel table = state.dedupe().channel(close.channel());
         if (table != null && !table.isClosed) {
             log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), close.channel(), false));
         }
-        awaitingReceipt.add(state.end(), channel, close.number(), channel.lastReceivedNumber);
-        channel.lastReceivedNumber = close.number();
+        awaitingReceipt.add(state.end(), channel, close.number(), channel.lastNumber);
+        channel.lastNumber = close.number();
         channels.remove(channel.key);
         cachedChannel = null;
     }
@@ -318,13 +318,13 @@ public final class LeaderCore implements QueueLog {
     private void closeStaleChannels() {
         channels.keySet().removeIf(this::isFromEarlierBoot);
         cachedChannel = null;
-        List<ChannelKey> staleChannels = new ArrayList<>();
-        state.dedupeTables().forEachOpenChannel(key -> {
+        List<ChannelKey> stale = new ArrayList<>();
+        state.dedupe().forEachOpenChannel(key -> {
             if (isFromEarlierBoot(key)) {
-                staleChannels.add(key);
+                stale.add(key);
             }
         });
-        staleChannels.forEach(key -> log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), key, true)));
+        stale.forEach(key -> log.appendEvent(new ReplicaRecord.ChannelClosed(log.nextId(), key, true)));
     }
 
     private boolean isFromEarlierBoot(ChannelKey key) {
@@ -423,17 +423,17 @@ public final class LeaderCore implements QueueLog {
     public void enableEviction(MirrorEviction eviction) {
         MirrorLagDetector detector = new MirrorLagDetector(inSync, eviction);
         lagDetector = detector;
-        reconciliation.blockJoinsWhile(session ->
-                inSync.placement().inSyncCount() >= minInSyncAfterEviction() && detector.isInBackoff(session));
+        reconciliation.blockJoinsWhile(
+                session -> inSync.placement().inSyncCount() >= minAfterEviction() && detector.isInBackoff(session));
     }
 
-    private int minInSyncAfterEviction() {
+    private int minAfterEviction() {
         return MirroringPolicy.keptByEviction(settings.minInSync());
     }
 
     /** Returns whether {@link #checkLag} is needed: a commit is pending, and a mirror could be evicted. */
     public boolean needsLagCheck() {
-        return lagDetector != null && hasPendingCommit() && inSync.placement().inSyncCount() > minInSyncAfterEviction();
+        return lagDetector != null && hasPendingCommit() && inSync.placement().inSyncCount() > minAfterEviction();
     }
 
     /**
@@ -442,8 +442,7 @@ public final class LeaderCore implements QueueLog {
      */
     public void checkLag() {
         if (lagDetector != null && needsLagCheck()) {
-            lagDetector.check(
-                    new MirrorLagDetector.Progress(state.end(), state.durableEnd()), minInSyncAfterEviction());
+            lagDetector.check(new MirrorLagDetector.Progress(state.end(), state.durableEnd()), minAfterEviction());
         } else if (lagDetector != null) {
             lagDetector.clear();
         }
@@ -483,7 +482,7 @@ public final class LeaderCore implements QueueLog {
 
     /** Delays the confirms that do not wait for an fsync, in order to throttle their publishers. */
     public void setDelayTransientConfirms(boolean delay) {
-        isDelayingTransientConfirms = delay;
+        isDelayingTransients = delay;
     }
 
     public boolean isRefusingPublishes() {
@@ -573,7 +572,7 @@ public final class LeaderCore implements QueueLog {
         // An eviction backoff must not cause nacks.
         boolean isJoinAwaited = !hasEnoughInSync && lagDetector != null && awaitedJoins.canReach(requiredInSync);
         if (!isJoinAwaited && (!awaitingReceipt.isEmpty() || !awaitingFsync.isEmpty())) {
-            if (!isDelayingTransientConfirms) {
+            if (!isDelayingTransients) {
                 awaitingReceipt.completeUpTo(log.committed(), hasEnoughInSync, output);
             }
             awaitingFsync.completeUpTo(log.durable(), hasEnoughInSync, output);

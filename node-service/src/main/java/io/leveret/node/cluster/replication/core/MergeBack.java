@@ -98,14 +98,13 @@ final class MergeBack {
     boolean merge(MirrorSession session, ReplicaMessage.MergeResponse response) {
         IdRangeSet duplicates = new IdRangeSet();
         IdRangeSet transientDuplicates = new IdRangeSet();
-        Set<PublishId> mergedPublishIds = new HashSet<>();
+        Set<PublishId> merged = new HashSet<>();
         for (MessageCopy copy : response.copies()) {
             if (state.knownIds().contains(copy.id()) && rules.isEnabled(ProtocolRule.MERGE_SKIPS_KNOWN)) {
                 continue;
             }
             PublishId publishId = copy.publishId();
-            boolean isDuplicate =
-                    publishId != null && (isAlreadyAccepted(publishId) || mergedPublishIds.contains(publishId));
+            boolean isDuplicate = publishId != null && (isAccepted(publishId) || merged.contains(publishId));
             if (isDuplicate && rules.isEnabled(ProtocolRule.MERGE_SKIPS_DUPLICATES)) {
                 boolean isJournalled = copy.message().isPersistent() && state.isDurable();
                 (isJournalled ? duplicates : transientDuplicates).add(copy.id());
@@ -114,7 +113,7 @@ final class MergeBack {
             log.appendEvent(new ReplicaRecord.Merged(log.nextId(), copy));
             output.onMerged(copy.id());
             if (publishId != null) {
-                mergedPublishIds.add(publishId);
+                merged.add(publishId);
             }
         }
         if (!duplicates.isEmpty()) {
@@ -127,8 +126,8 @@ final class MergeBack {
         return requestNext(session);
     }
 
-    private boolean isAlreadyAccepted(PublishId publishId) {
-        DedupeTables dedupe = state.dedupeTables();
+    private boolean isAccepted(PublishId publishId) {
+        DedupeTables dedupe = state.dedupe();
         MessageId acceptedId = dedupe.acceptedId(publishId);
         if (acceptedId != null
                 && (state.knownIds().contains(acceptedId) || !rules.isEnabled(ProtocolRule.DEDUPE_COUNTS_KNOWN_ONLY))) {

@@ -26,7 +26,7 @@ public record MessageCopy(
         return new MessageCopy(
                 entry.id(),
                 message,
-                message.origin(),
+                message.publishId(),
                 entry.isRedelivered(),
                 entry.priority(),
                 entry.expiresAtMillis());
@@ -34,9 +34,9 @@ public record MessageCopy(
 
     /** Returns the same message with the given body and without its publish id. */
     public MessageCopy withBody(byte[] body) {
-        Message newMessage =
+        Message copy =
                 new Message(message.exchange(), message.routingKey(), message.header(), body, message.isPersistent());
-        return new MessageCopy(id, newMessage, null, isRedelivered, priority, expiresAtMillis);
+        return new MessageCopy(id, copy, null, isRedelivered, priority, expiresAtMillis);
     }
 
     /** Converts this copy to a queue entry, optionally flagging it as redelivered. */

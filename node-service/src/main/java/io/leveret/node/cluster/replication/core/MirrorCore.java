@@ -59,20 +59,20 @@ public final class MirrorCore {
     private MessageId committed = MessageId.ZERO;
 
     /** The number of appended records, up to and including the one that started the session. */
-    private long sessionStartRecordCount;
+    private long sessionStartRecords;
 
-    private long controlCount;
+    private long controls;
     /** For each control message that is not on disk yet, the number of records appended up to that message. */
-    private final ArrayDeque<Long> controlRecordCounts = new ArrayDeque<>();
+    private final ArrayDeque<Long> controlRecords = new ArrayDeque<>();
 
-    private long durableControlCount;
+    private long durableControls;
     private MessageId compareFrom = ZERO_ID;
     private MessageId compareTo = ZERO_ID;
 
     private MessageId ackedEnd = ZERO_ID;
     private MessageId ackedDurable = ZERO_ID;
-    private long ackedControlCount = -1;
-    private long ackedDurableControlCount = -1;
+    private long ackedControls = -1;
+    private long ackedDurableControls = -1;
 
     /**
      * @param localNode the number of this node
@@ -139,7 +139,7 @@ public final class MirrorCore {
             endSession();
         }
         if (newPlacement.isInSync(localNode)) {
-            state.dedupeTables().discardPrevious();
+            state.dedupe().discardPrevious();
         }
     }
 
@@ -202,15 +202,15 @@ public final class MirrorCore {
             return;
         }
         if (message instanceof ReplicaMessage.Adopt adopt) {
-            if (isResponseToLastHello(node, adopt)) {
+            if (matchesLastHello(node, adopt)) {
                 handleAdopt(adopt);
             }
         } else if (message instanceof ReplicaMessage.CutBegin cut) {
-            if (isResponseToLastHello(node, cut)) {
+            if (matchesLastHello(node, cut)) {
                 handleCutBegin(cut);
             }
         } else if (message instanceof ReplicaMessage.Survey survey) {
-            if (isResponseToLastHello(node, survey)) {
+            if (matchesLastHello(node, survey)) {
                 startSession(survey.session());
                 compareFrom = MessageId.ZERO;
                 compareTo = survey.end();
@@ -222,7 +222,7 @@ public final class MirrorCore {
     }
 
     /** Returns whether the message is a response to the latest Hello. */
-    private boolean isResponseToLastHello(int node, ReplicaMessage.ToMirror message) {
+    private boolean matchesLastHello(int node, ReplicaMessage.ToMirror message) {
         SessionId id = message.session();
         if (!rules.isEnabled(ProtocolRule.HELLO_IS_NUMBERED)) {
             return node == leader;
@@ -239,10 +239,10 @@ public final class MirrorCore {
         ticksUntilHello = 1;
         session = id;
         isStreaming = false;
-        controlCount = 0;
-        durableControlCount = 0;
-        controlRecordCounts.clear();
-        ackedControlCount = -1;
+        controls = 0;
+        durableControls = 0;
+        controlRecords.clear();
+        ackedControls = -1;
     }
 
     private void handleAdopt(ReplicaMessage.Adopt adopt) {
@@ -257,7 +257,7 @@ public final class MirrorCore {
                 state.writeToJournal(new ReplicaRecord.Truncated(adopt.truncationPoint()), state.end(), output);
             }
         }
-        sessionStartRecordCount = state.appendedCount();
+        sessionStartRecords = state.appendedCount();
         advanceCommit(adopt.committed());
     }
 
@@ -269,7 +269,7 @@ public final class MirrorCore {
         state.startCut(record, onReleased);
         state.setTransientDuplicates(cut.transientDuplicates().copy());
         state.writeToJournal(record, previousEnd, output);
-        sessionStartRecordCount = state.appendedCount();
+        sessionStartRecords = state.appendedCount();
         committed = ZERO_ID;
         compareFrom = MessageId.ZERO;
         compareTo = cut.end().epoch() == cut.epoch() ? cut.end() : new MessageId(cut.epoch(), 0);
@@ -345,7 +345,7 @@ public final class MirrorCore {
         // An id that is known only as a duplicate was never settled, so it must not be reported as known.
         IdRangeSet known = state.knownIds().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
-        known.removeAll(state.dedupeTables().duplicateIds());
+        known.removeAll(state.dedupe().duplicateIds());
         if (known.rangeCount() > ReplicaDiff.MAX_ID_RANGES) {
             known = known.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = known.last();
@@ -379,8 +379,8 @@ public final class MirrorCore {
     }
 
     private void countControlMessage() {
-        controlCount++;
-        controlRecordCounts.add(state.appendedCount());
+        controls++;
+        controlRecords.add(state.appendedCount());
     }
 
     private static MessageId successor(MessageId id) {
@@ -441,28 +441,27 @@ public final class MirrorCore {
         if (session == null || !isStreaming) {
             return;
         }
-        boolean isSessionStartDurable = state.durableCount() >= sessionStartRecordCount
+        boolean isStartDurable = state.durableCount() >= sessionStartRecords
                 || !rules.isEnabled(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
-        Long oldestCount = controlRecordCounts.peekFirst();
+        Long oldestCount = controlRecords.peekFirst();
         while (oldestCount != null && oldestCount <= state.durableCount()) {
-            controlRecordCounts.removeFirst();
-            durableControlCount++;
-            oldestCount = controlRecordCounts.peekFirst();
+            controlRecords.removeFirst();
+            durableControls++;
+            oldestCount = controlRecords.peekFirst();
         }
         MessageId end = state.end();
-        MessageId durable = isSessionStartDurable ? state.durableEnd() : ZERO_ID;
-        boolean hasChanged = controlCount != ackedControlCount
-                || durableControlCount != ackedDurableControlCount
+        MessageId durable = isStartDurable ? state.durableEnd() : ZERO_ID;
+        boolean hasChanged = controls != ackedControls
+                || durableControls != ackedDurableControls
                 || !end.equals(ackedEnd)
                 || !durable.equals(ackedDurable);
         if (hasChanged) {
             ackedEnd = end;
             ackedDurable = durable;
-            ackedControlCount = controlCount;
-            ackedDurableControlCount = durableControlCount;
+            ackedControls = controls;
+            ackedDurableControls = durableControls;
             output.send(
-                    leader,
-                    new ReplicaMessage.ReplicationAck(epoch, session, end, durable, controlCount, durableControlCount));
+                    leader, new ReplicaMessage.ReplicationAck(epoch, session, end, durable, controls, durableControls));
         }
     }
 }

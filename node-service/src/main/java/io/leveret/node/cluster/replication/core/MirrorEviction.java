@@ -40,7 +40,7 @@ public final class MirrorEviction {
     /** Counts the checks in which a mirror has lagged, and the most recent ones in which its node was silent. */
     static final class LagState {
         /** The read counters of the other mirrors' links at the first check. */
-        private final Map<Integer, Long> initialPeerReads = new HashMap<>();
+        private final Map<Integer, Long> peerReads = new HashMap<>();
 
         private long readCount;
         private long probeCount;
@@ -90,15 +90,11 @@ public final class MirrorEviction {
     /**
      * Called for each check in which the mirror on the given node still lags behind the other replicas.
      *
-     * @param otherNodes the nodes of the other in-sync mirrors
+     * @param others the nodes of the other in-sync mirrors
      * @param isSufficient tests whether the queue could continue with only a given subset of those nodes
      */
     void onMirrorLagging(
-            int node,
-            LagState lag,
-            boolean hasSession,
-            List<Integer> otherNodes,
-            Predicate<List<Integer>> isSufficient) {
+            int node, LagState lag, boolean hasSession, List<Integer> others, Predicate<List<Integer>> isSufficient) {
         if (lag.initialBacklogNanos < 0) {
             lag.initialBacklogNanos = nodes.backlogNanos(node);
         }
@@ -107,7 +103,7 @@ public final class MirrorEviction {
             lag.laggingChecks = 0;
             return;
         }
-        if (!isSufficient.test(respondedSinceFirstCheck(lag, otherNodes))) {
+        if (!isSufficient.test(responders(lag, others))) {
             // Too few other nodes have responded, so this node may be the one that is partitioned.
             lag.laggingChecks = 0;
         }
@@ -130,13 +126,13 @@ public final class MirrorEviction {
         }
     }
 
-    private List<Integer> respondedSinceFirstCheck(LagState lag, List<Integer> otherNodes) {
+    private List<Integer> responders(LagState lag, List<Integer> others) {
         List<Integer> responders = new ArrayList<>();
-        for (int each : otherNodes) {
-            MirrorNodes.LinkSample sample = nodes.probe(each);
+        for (int node : others) {
+            MirrorNodes.LinkSample sample = nodes.probe(node);
             if (sample != null
-                    && lag.initialPeerReads.computeIfAbsent(each, key -> sample.readCount()) != sample.readCount()) {
-                responders.add(each);
+                    && lag.peerReads.computeIfAbsent(node, key -> sample.readCount()) != sample.readCount()) {
+                responders.add(node);
             }
         }
         return responders;

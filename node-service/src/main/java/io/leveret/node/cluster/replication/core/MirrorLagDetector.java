@@ -18,7 +18,7 @@ final class MirrorLagDetector {
 
     private final InSyncSet inSync;
     private final MirrorEviction eviction;
-    private final Map<Integer, LaggingMirror> laggingMirrors = new HashMap<>();
+    private final Map<Integer, LaggingMirror> laggards = new HashMap<>();
 
     /** The last received event and the last durable event of a replica. */
     record Progress(MessageId received, MessageId durable) {
@@ -41,40 +41,40 @@ final class MirrorLagDetector {
     }
 
     /**
-     * @param leaderProgress the leader's progress
+     * @param leader the leader's progress
      * @param minInSync the number of replicas, including the leader, that must stay in sync; less than the current
      *     number
      */
-    void check(Progress leaderProgress, int minInSync) {
+    void check(Progress leader, int minInSync) {
         List<Integer> mirrors = inSyncMirrorsExcept(ReplicaSet.NO_NODE);
-        laggingMirrors.keySet().retainAll(mirrors);
-        List<Integer> otherZoneNodes = inOtherZones(mirrors);
-        mirrors.forEach(each -> check(each, leaderProgress, minInSync, otherZoneNodes));
+        laggards.keySet().retainAll(mirrors);
+        List<Integer> otherZones = inOtherZones(mirrors);
+        mirrors.forEach(node -> check(node, leader, minInSync, otherZones));
     }
 
-    private void check(int node, Progress leaderProgress, int minInSync, List<Integer> otherZoneNodes) {
-        List<Integer> otherNodes = inSyncMirrorsExcept(node);
-        Predicate<List<Integer>> isSufficient = mirrors -> mirrors.size() >= minInSync - 1
-                && (otherZoneNodes.isEmpty() || !Collections.disjoint(mirrors, otherZoneNodes));
-        if (!isSufficient.test(otherNodes)) {
-            laggingMirrors.remove(node);
+    private void check(int node, Progress leader, int minInSync, List<Integer> otherZones) {
+        List<Integer> others = inSyncMirrorsExcept(node);
+        Predicate<List<Integer>> isSufficient = mirrors ->
+                mirrors.size() >= minInSync - 1 && (otherZones.isEmpty() || !Collections.disjoint(mirrors, otherZones));
+        if (!isSufficient.test(others)) {
+            laggards.remove(node);
             return;
         }
-        Progress mirrorProgress = progress(node, leaderProgress);
-        LaggingMirror lagging = laggingMirrors.get(node);
+        Progress mirrorProgress = progress(node, leader);
+        LaggingMirror lagging = laggards.get(node);
         if (lagging != null && !mirrorProgress.hasReached(lagging.target)) {
-            eviction.onMirrorLagging(node, lagging.lag, inSync.session(node) != null, otherNodes, isSufficient);
+            eviction.onMirrorLagging(node, lagging.lag, inSync.session(node) != null, others, isSufficient);
             return;
         }
-        Progress threshold = reachedBy(minInSync - 1, otherNodes, leaderProgress);
-        if (!otherZoneNodes.isEmpty()) {
-            threshold = threshold.min(reachedBy(
-                    1, otherNodes.stream().filter(otherZoneNodes::contains).toList(), leaderProgress));
+        Progress threshold = reachedBy(minInSync - 1, others, leader);
+        if (!otherZones.isEmpty()) {
+            threshold = threshold.min(
+                    reachedBy(1, others.stream().filter(otherZones::contains).toList(), leader));
         }
         if (mirrorProgress.hasReached(threshold)) {
-            laggingMirrors.remove(node);
+            laggards.remove(node);
         } else {
-            laggingMirrors.put(node, new LaggingMirror(threshold, new MirrorEviction.LagState()));
+            laggards.put(node, new LaggingMirror(threshold, new MirrorEviction.LagState()));
         }
     }
 
@@ -90,34 +90,34 @@ final class MirrorLagDetector {
     }
 
     private List<Integer> inOtherZones(List<Integer> mirrors) {
-        return mirrors.stream().filter(each -> !eviction.sharesZone(each)).toList();
+        return mirrors.stream().filter(node -> !eviction.sharesZone(node)).toList();
     }
 
     /** Returns the furthest position that at least {@code count} of the mirrors have reached. */
-    private Progress reachedBy(int count, List<Integer> mirrors, Progress leaderProgress) {
+    private Progress reachedBy(int count, List<Integer> mirrors, Progress leader) {
         return new Progress(
-                reachedBy(count, mirrors, each -> progress(each, leaderProgress).received()),
-                reachedBy(count, mirrors, each -> progress(each, leaderProgress).durable()));
+                reachedBy(count, mirrors, node -> progress(node, leader).received()),
+                reachedBy(count, mirrors, node -> progress(node, leader).durable()));
     }
 
     private static MessageId reachedBy(int count, List<Integer> mirrors, Function<Integer, MessageId> positionOf) {
         List<MessageId> positions = new ArrayList<>();
-        mirrors.forEach(each -> positions.add(positionOf.apply(each)));
+        mirrors.forEach(node -> positions.add(positionOf.apply(node)));
         positions.sort(null);
         return positions.get(positions.size() - count);
     }
 
     /** Caps a mirror's durable position at the leader's, because every confirm waits for the leader's disk anyway. */
-    private Progress progress(int node, Progress leaderProgress) {
+    private Progress progress(int node, Progress leader) {
         MirrorSession session = inSync.session(node);
         return session == null
                 ? new Progress(MessageId.ZERO, MessageId.ZERO)
-                : new Progress(session.received, session.durable.min(leaderProgress.durable()));
+                : new Progress(session.received, session.durable.min(leader.durable()));
     }
 
     /** Resets all measurements, because no commit is pending or no mirror could be evicted. */
     void clear() {
-        laggingMirrors.clear();
+        laggards.clear();
     }
 
     void endBackoffs() {

@@ -36,10 +36,10 @@ public final class MirrorSession {
     boolean hasCaughtUp;
 
     /** The number of control messages sent. The next two fields count those received and those on disk. */
-    long sentControlCount;
+    long sentControls;
 
-    long ackedControlCount;
-    long durableControlCount;
+    long ackedControls;
+    long durableControls;
 
     /** The last id to compare. Later events are streamed by this leader. */
     MessageId compareUpTo = MessageId.ZERO;
@@ -105,10 +105,6 @@ public final class MirrorSession {
 
     /** Returns whether the mirror has received all the messages that it lacked. */
     boolean isComplete() {
-        return isStreaming()
-                && isCompared
-                && missingIds.isEmpty()
-                && !isReading
-                && ackedControlCount == sentControlCount;
+        return isStreaming() && isCompared && missingIds.isEmpty() && !isReading && ackedControls == sentControls;
     }
 }

@@ -13,11 +13,11 @@ final class OriginChannel {
     /** The number of the open session. */
     long session;
     /** The number of the last publish received in the session. */
-    long lastReceivedNumber;
+    long lastNumber;
     /** The range of publish numbers being coalesced into one confirm. Empty while its end is 0. */
-    long confirmRangeStart;
+    long confirmFrom;
 
-    long confirmRangeEnd;
+    long confirmTo;
 
     OriginChannel(ChannelKey key) {
         this.key = key;

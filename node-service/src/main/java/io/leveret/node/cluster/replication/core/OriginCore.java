@@ -371,15 +371,15 @@ public final class OriginCore {
         int headLength = numbers.length - head;
         long[] newNumbers = new long[2 * count];
         @Nullable Object[] newPayloads = new Object[2 * count];
-        long[] newFirstSentEpochs = new long[2 * count];
+        long[] newEpochs = new long[2 * count];
         long[] newDeadlines = new long[2 * count];
         copyRing(numbers, newNumbers, headLength);
         copyRing(payloads, newPayloads, headLength);
-        copyRing(firstSentEpochs, newFirstSentEpochs, headLength);
+        copyRing(firstSentEpochs, newEpochs, headLength);
         copyRing(deadlines, newDeadlines, headLength);
         numbers = newNumbers;
         payloads = newPayloads;
-        firstSentEpochs = newFirstSentEpochs;
+        firstSentEpochs = newEpochs;
         deadlines = newDeadlines;
         head = 0;
     }

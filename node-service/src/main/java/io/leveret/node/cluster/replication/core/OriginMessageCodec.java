@@ -91,7 +91,7 @@ public final class OriginMessageCodec {
         out.putVarint(publish.number());
         out.putVarint(publish.floor());
         Message message = publish.message();
-        PublishId publishId = message.origin();
+        PublishId publishId = message.publishId();
         out.putVarint(publish.firstEpoch());
         out.putByte((message.isPersistent() ? IS_PERSISTENT : 0) | (publishId != null ? HAS_PUBLISH_ID : 0));
         if (publishId != null) {
@@ -165,14 +165,8 @@ public final class OriginMessageCodec {
         int bodyLength = in.getInt();
         Message message = new Message(
                 exchange, routingKey, in.getRaw(headerLength), in.getRaw(bodyLength), (flags & IS_PERSISTENT) != 0);
-        Message messageWithId = publishId == null ? message : message.withOrigin(publishId);
+        Message withId = publishId == null ? message : message.withPublishId(publishId);
         return new OriginMessage.Publish(
-                channel,
-                epoch,
-                session,
-                number,
-                floor,
-                firstEpoch,
-                isShared ? messageWithId.asShared() : messageWithId);
+                channel, epoch, session, number, floor, firstEpoch, isShared ? withId.asShared() : withId);
     }
 }

@@ -30,9 +30,9 @@ final class PendingConfirms {
      * Appends a publish.
      *
      * @param awaitedEvent the event that must be committed; must not precede that of the previous publish
-     * @param previousNumber the channel's preceding publish number, since only adjacent confirms can be coalesced
+     * @param previous the channel's preceding publish number, since only adjacent confirms can be coalesced
      */
-    void add(MessageId awaitedEvent, OriginChannel channel, long number, long previousNumber) {
+    void add(MessageId awaitedEvent, OriginChannel channel, long number, long previous) {
         if (count == epochs.length) {
             grow();
         }
@@ -41,7 +41,7 @@ final class PendingConfirms {
         indexes[slot] = awaitedEvent.index();
         channels[slot] = channel;
         numbers[slot] = number;
-        previousNumbers[slot] = previousNumber;
+        previousNumbers[slot] = previous;
     }
 
     /** Confirms or nacks the publishes whose events are at or before the given one. */
@@ -58,22 +58,21 @@ final class PendingConfirms {
             count--;
         }
         for (OriginChannel channel : channelsToFlush) {
-            output.sendResult(channel.key, channel.confirmRangeStart, channel.confirmRangeEnd, isConfirmed);
-            channel.confirmRangeEnd = 0;
+            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, isConfirmed);
+            channel.confirmTo = 0;
         }
         channelsToFlush.clear();
     }
 
-    private void coalesce(
-            OriginChannel channel, long number, long previousNumber, boolean isConfirmed, LeaderOutput output) {
-        if (channel.confirmRangeEnd == 0) {
+    private void coalesce(OriginChannel channel, long number, long previous, boolean isConfirmed, LeaderOutput output) {
+        if (channel.confirmTo == 0) {
             channelsToFlush.add(channel);
-            channel.confirmRangeStart = number;
-        } else if (channel.confirmRangeEnd != previousNumber) {
-            output.sendResult(channel.key, channel.confirmRangeStart, channel.confirmRangeEnd, isConfirmed);
-            channel.confirmRangeStart = number;
+            channel.confirmFrom = number;
+        } else if (channel.confirmTo != previous) {
+            output.sendResult(channel.key, channel.confirmFrom, channel.confirmTo, isConfirmed);
+            channel.confirmFrom = number;
         }
-        channel.confirmRangeEnd = number;
+        channel.confirmTo = number;
     }
 
     private void grow() {

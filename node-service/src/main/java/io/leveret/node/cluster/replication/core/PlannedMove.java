@@ -56,7 +56,7 @@ public final class PlannedMove {
     private Phase phase = Phase.IDLE;
     private long startNanos;
     private boolean isShutdown;
-    private MessageId cancellationEvent = MessageId.ZERO;
+    private MessageId cancelEvent = MessageId.ZERO;
 
     private enum Phase {
         /** No move is in progress. */
@@ -117,16 +117,15 @@ public final class PlannedMove {
      * @return whether the leadership may be transferred now
      */
     boolean advance(long nowNanos, boolean hasSuccessor) {
-        long elapsedNanos = nowNanos - startNanos;
-        if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || elapsedNanos >= timeouts.drainNanos())) {
+        long elapsed = nowNanos - startNanos;
+        if (phase == Phase.DRAINING && (queue.counts().unacked() == 0 || elapsed >= timeouts.drainNanos())) {
             phase = Phase.ANNOUNCED;
             core.announceMove(true, limitRanges(queue.deliveredIds()));
             onPhaseChange.run();
         }
-        if (phase == Phase.ANNOUNCED
-                && (!hasSuccessor || (!isShutdown && elapsedNanos >= timeouts.cancelAfterNanos()))) {
+        if (phase == Phase.ANNOUNCED && (!hasSuccessor || (!isShutdown && elapsed >= timeouts.cancelAfterNanos()))) {
             phase = Phase.CANCELLING;
-            cancellationEvent = core.announceMove(false, new IdRangeSet());
+            cancelEvent = core.announceMove(false, new IdRangeSet());
             onPhaseChange.run();
         }
         if (phase == Phase.CANCELLING && isCancellationCommitted()) {
@@ -138,8 +137,8 @@ public final class PlannedMove {
 
     private boolean isCancellationCommitted() {
         return !rules.isEnabled(ProtocolRule.CANCELLED_MOVE_WAITS_FOR_COMMIT)
-                || (core.committed().compareTo(cancellationEvent) >= 0
-                        && core.durable().compareTo(cancellationEvent) >= 0);
+                || (core.committed().compareTo(cancelEvent) >= 0
+                        && core.durable().compareTo(cancelEvent) >= 0);
     }
 
     /** Returns the given ids, or a superset with fewer ranges if there are too many. */
@@ -148,12 +147,11 @@ public final class PlannedMove {
             return delivered;
         }
         IdRangeSetBuilder builder = new IdRangeSetBuilder();
-        int firstRange = 0;
+        int first = 0;
         for (int range = 1; range <= delivered.rangeCount(); range++) {
-            if (range == delivered.rangeCount() || delivered.epoch(range) != delivered.epoch(firstRange)) {
-                builder.add(
-                        delivered.epoch(firstRange), delivered.firstIndex(firstRange), delivered.lastIndex(range - 1));
-                firstRange = range;
+            if (range == delivered.rangeCount() || delivered.epoch(range) != delivered.epoch(first)) {
+                builder.add(delivered.epoch(first), delivered.firstIndex(first), delivered.lastIndex(range - 1));
+                first = range;
             }
         }
         return builder.build();

@@ -29,12 +29,12 @@ final class PublishDeduplicator {
     MessageId process(OriginMessage.Publish publish, OriginChannel channel) {
         ChannelKey key = publish.channel();
         long number = publish.number();
-        PublishId deadLetterId = publish.message().origin();
+        PublishId deadLetterId = publish.message().publishId();
         if (deadLetterId != null) {
             return handleDeadLetter(publish, deadLetterId, channel);
         }
         PublishId publishId = new PublishId(key.node(), key.boot(), key.channel(), number);
-        DedupeChannel table = state.dedupeTables().channel(key);
+        DedupeChannel table = state.dedupe().channel(key);
         if (table != null && (number <= table.highestNumber || table.contains(number))) {
             return handleResend(publish, publishId, table);
         }
@@ -66,10 +66,9 @@ final class PublishDeduplicator {
      */
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();
-        boolean skipFirstEpochCheck =
-                plannedSinceEpoch < log.epoch() && !rules.isEnabled(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
-        boolean isResent = firstEpoch != 0 && firstEpoch < plannedSinceEpoch && !skipFirstEpochCheck;
-        MessageId id = output.accept(publish.message().withOrigin(publishId), publishId, publish.floor(), isResent);
+        boolean skipCheck = plannedSinceEpoch < log.epoch() && !rules.isEnabled(ProtocolRule.ORDER_SINCE_FIRST_SENDING);
+        boolean isResent = firstEpoch != 0 && firstEpoch < plannedSinceEpoch && !skipCheck;
+        MessageId id = output.accept(publish.message().withPublishId(publishId), publishId, publish.floor(), isResent);
         if (id != null
                 && firstEpoch != 0
                 && firstEpoch < log.epoch()
@@ -83,7 +82,7 @@ final class PublishDeduplicator {
 
     private MessageId acceptDuplicate(OriginMessage.Publish publish, PublishId publishId, MessageId acceptedId) {
         if (publish.firstEpoch() != 0
-                && state.dedupeTables().resentId(publishId) == null
+                && state.dedupe().resentId(publishId) == null
                 && rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
             log.appendEvent(new ReplicaRecord.Resent(log.nextId(), publishId, acceptedId));
         }
@@ -100,7 +99,7 @@ final class PublishDeduplicator {
         boolean isInherited = deadLetterId.channel() < channel.sourceEpoch
                 && rules.isEnabled(ProtocolRule.INHERITED_DEAD_LETTERS_ARE_FLAGGED);
         MessageId acceptedId = rules.isEnabled(ProtocolRule.DEAD_LETTERS_ARE_KNOWN_BY_SOURCE)
-                ? state.dedupeTables().acceptedId(deadLetterId)
+                ? state.dedupe().acceptedId(deadLetterId)
                 : null;
         return acceptedId != null && state.knownIds().contains(acceptedId)
                 ? acceptDuplicate(publish, deadLetterId, acceptedId)

@@ -101,10 +101,8 @@ final class Reconciliation {
         if (!matchesPlacement && rules.isEnabled(ProtocolRule.SESSION_NEEDS_BOOT_AND_GENERATION)) {
             return;
         }
-        MirrorSession previousSession = inSync.session(node);
-        if (previousSession != null
-                && previousSession.id.boot() == id.boot()
-                && previousSession.id.helloNumber() >= id.helloNumber()) {
+        MirrorSession previous = inSync.session(node);
+        if (previous != null && previous.id.boot() == id.boot() && previous.id.helloNumber() >= id.helloNumber()) {
             return;
         }
         if (inSync.shouldAdopt(node)) {
@@ -128,18 +126,18 @@ final class Reconciliation {
     }
 
     private void adopt(MirrorSession session, ReplicaMessage.Hello hello) {
-        MessageId commonEvent = lastCommonEvent(hello);
+        MessageId common = lastCommonEvent(hello);
         if (rules.isEnabled(ProtocolRule.MEMBER_IS_TRUNCATED)
-                && (!state.epochEnds().contains(hello.baseEnd()) || commonEvent.compareTo(state.baseEnd()) < 0)) {
-            throw new IllegalStateException("member " + session.node() + " shares events up to " + commonEvent
+                && (!state.epochEnds().contains(hello.baseEnd()) || common.compareTo(state.baseEnd()) < 0)) {
+            throw new IllegalStateException("member " + session.node() + " shares events up to " + common
                     + " and holds " + hello.baseEnd() + " as committed; the leader's base ends at " + state.baseEnd());
         }
-        session.received = commonEvent.compareTo(state.end()) < 0 ? commonEvent : state.end();
+        session.received = common.compareTo(state.end()) < 0 ? common : state.end();
         session.isCompared = true;
         inSync.open(session);
-        output.send(session.node(), new ReplicaMessage.Adopt(log.epoch(), session.id, commonEvent, log.committed()));
+        output.send(session.node(), new ReplicaMessage.Adopt(log.epoch(), session.id, common, log.committed()));
         List<MirrorSession> recipients = List.of(session);
-        state.forEachAfter(commonEvent, event -> output.sendEvent(event, recipients));
+        state.forEachAfter(common, event -> output.sendEvent(event, recipients));
     }
 
     /** Returns the mirror's last event that this leader also has. */
@@ -162,7 +160,7 @@ final class Reconciliation {
         isSynchronising |= settings.isSyncAutomatic();
         session.joinAfter = state.end();
         session.compareUpTo = comparisonEnd();
-        inSync.refreshStreamingSessions();
+        inSync.refreshStreaming();
         output.send(
                 session.node(),
                 new ReplicaMessage.CutBegin(
@@ -171,7 +169,7 @@ final class Reconciliation {
                         state.end(),
                         log.committed(),
                         state.epochEnds().copy(),
-                        state.dedupeTablesForCut(),
+                        state.dedupeForCut(),
                         state.transientDuplicates().copy()));
     }
 
@@ -194,11 +192,11 @@ final class Reconciliation {
             session.deferredDropIds.addAll(idsToDrop);
             idsToDrop = new IdRangeSet();
         }
-        session.sentControlCount++;
+        session.sentControls++;
         output.send(
                 session.node(),
                 new ReplicaMessage.Compared(
-                        log.epoch(), session.id, session.sentControlCount, report.from(), diff.to(), idsToDrop, known));
+                        log.epoch(), session.id, session.sentControls, report.from(), diff.to(), idsToDrop, known));
         maybeStartBackfill(session);
     }
 
@@ -218,7 +216,7 @@ final class Reconciliation {
                 || session.stage != Stage.CUT
                 || !session.isCompared
                 || session.isReading
-                || session.sentControlCount - session.ackedControlCount >= MAX_BACKFILLS_IN_FLIGHT) {
+                || session.sentControls - session.ackedControls >= MAX_BACKFILLS_IN_FLIGHT) {
             return;
         }
         List<LiveMessage> selected = BackfillSelector.selectBatch(
@@ -249,10 +247,9 @@ final class Reconciliation {
             }
         }
         if (!toSend.isEmpty()) {
-            session.sentControlCount++;
+            session.sentControls++;
             output.send(
-                    session.node(),
-                    new ReplicaMessage.Backfill(log.epoch(), session.id, session.sentControlCount, toSend));
+                    session.node(), new ReplicaMessage.Backfill(log.epoch(), session.id, session.sentControls, toSend));
         }
     }
 
@@ -290,8 +287,8 @@ final class Reconciliation {
         MessageId end = state.end();
         session.received = max(session.received, ack.received().min(end));
         session.durable = max(session.durable, ack.durable().min(end));
-        session.ackedControlCount = Math.max(session.ackedControlCount, ack.controlCount());
-        session.durableControlCount = Math.max(session.durableControlCount, ack.durableControlCount());
+        session.ackedControls = Math.max(session.ackedControls, ack.controlCount());
+        session.durableControls = Math.max(session.durableControls, ack.durableControlCount());
         maybeStartBackfill(session);
     }
 
@@ -347,11 +344,10 @@ final class Reconciliation {
                 proposals.proposeMergeDone(node, log.epoch(), placement.version());
             }
         } else if (!session.deferredDropIds.isEmpty()) {
-            session.sentControlCount++;
+            session.sentControls++;
             output.send(
                     node,
-                    new ReplicaMessage.Drop(
-                            log.epoch(), session.id, session.sentControlCount, session.deferredDropIds));
+                    new ReplicaMessage.Drop(log.epoch(), session.id, session.sentControls, session.deferredDropIds));
             session.deferredDropIds = new IdRangeSet();
         } else if (!isJoinBlocked.test(session)) {
             inSync.onJoinProposed(session);
@@ -363,8 +359,8 @@ final class Reconciliation {
         MessageId committed = log.committed();
         boolean isCutCommitted = committed.compareTo(session.joinAfter) >= 0;
         boolean isCaughtUp = session.received.compareTo(max(committed, session.joinAfter)) >= 0;
-        boolean isOnDisk = session.durable.compareTo(log.durable()) >= 0
-                && session.durableControlCount == session.sentControlCount;
+        boolean isOnDisk =
+                session.durable.compareTo(log.durable()) >= 0 && session.durableControls == session.sentControls;
         return session.isStreaming()
                 && (session.isComplete() || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_BACKFILL))
                 && (isCutCommitted || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_COMMITTED_CUT))
@@ -377,7 +373,7 @@ final class Reconciliation {
      * message any more.
      */
     void maybeThaw() {
-        DedupeTables dedupe = state.dedupeTables();
+        DedupeTables dedupe = state.dedupe();
         if ((dedupe.frozenEpoch() == 0 && !dedupe.hasResent())
                 || !inSync.placement().isFullyInSync()) {
             return;

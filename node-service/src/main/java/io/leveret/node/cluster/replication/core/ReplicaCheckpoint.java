@@ -53,7 +53,7 @@ public final class ReplicaCheckpoint {
     private final List<byte[]> tailChunks;
 
     private ReplicaCheckpoint(ReplicaState state) {
-        headerChunks = serializeToChunks(out -> {
+        headerChunks = toChunks(out -> {
             out.putByte(VERSION);
             out.putId(state.end());
             out.putId(state.baseEnd());
@@ -61,19 +61,19 @@ public final class ReplicaCheckpoint {
         });
         knownIds = state.knownIds().copy();
         knownIds.removeAll(state.transientDuplicates());
-        dedupeChunks = serializeToChunks(state.dedupeTables()::write);
+        dedupeChunks = toChunks(state.dedupe()::write);
         LiveMessages messages = state.queue().live();
         persistentCount = messages.persistentCount();
         hasTransients = persistentCount < messages.count();
         live = messages.snapshot();
-        tailChunks = serializeToChunks(out -> {
+        tailChunks = toChunks(out -> {
             out.putVarint(state.tailSize());
             state.tail().forEach(event -> writeEvent(out, event));
         });
     }
 
     /** Serializes the content immediately, into arrays of bounded size. */
-    private static List<byte[]> serializeToChunks(Consumer<RecordWriter> serializer) {
+    private static List<byte[]> toChunks(Consumer<RecordWriter> serializer) {
         List<byte[]> chunks = new ArrayList<>(1);
         RecordWriter out = new RecordWriter(CHUNK_BYTES, chunk -> {
             byte[] bytes = new byte[chunk.remaining()];
@@ -103,16 +103,16 @@ public final class ReplicaCheckpoint {
      */
     public void write(Consumer<ByteBuffer> sink) {
         RecordWriter out = new RecordWriter(CHUNK_BYTES, sink);
-        headerChunks.forEach(each -> out.putRaw(each, 0, each.length));
+        headerChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
         out.putRanges(durableKnownIds());
-        dedupeChunks.forEach(each -> out.putRaw(each, 0, each.length));
+        dedupeChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
         out.putVarint(persistentCount);
         live.forEach(entry -> {
             if (entry.isPersistent()) {
                 ReplicaRecordCodec.writeEntry(out, entry);
             }
         });
-        tailChunks.forEach(each -> out.putRaw(each, 0, each.length));
+        tailChunks.forEach(chunk -> out.putRaw(chunk, 0, chunk.length));
         out.flush();
     }
 
@@ -156,7 +156,7 @@ public final class ReplicaCheckpoint {
                 | (newlyKnownIds.isEmpty() ? 0 : HAS_NEWLY_KNOWN_IDS)
                 | (tailEvent.freezeState == null ? 0 : HAS_FREEZE_STATE));
         // Offset by one, because -1 marks a new channel.
-        out.putVarint(tailEvent.previousHighestNumber + 1);
+        out.putVarint(tailEvent.previousHighest + 1);
         if (tailEvent.previousResentId != null) {
             out.putId(tailEvent.previousResentId);
         }
@@ -244,7 +244,7 @@ public final class ReplicaCheckpoint {
         tailEvent.hasResent = (flags & HAS_RESENT) != 0;
         tailEvent.isMessageAdded = (flags & IS_MESSAGE_ADDED) != 0;
         tailEvent.isPublishIdAdded = (flags & IS_PUBLISH_ID_ADDED) != 0;
-        tailEvent.previousHighestNumber = in.getVarint() - 1;
+        tailEvent.previousHighest = in.getVarint() - 1;
         @Nullable MessageId previousResentId = (flags & HAS_PREVIOUS_RESENT_ID) != 0 ? in.getId() : null;
         tailEvent.previousResentId = previousResentId;
         tailEvent.newlyKnownIds = (flags & HAS_NEWLY_KNOWN_IDS) != 0 ? in.getRanges() : null;

@@ -17,17 +17,14 @@ public record ReplicaDiff(MessageId to, IdRangeSet missing, IdRangeSet surplus, 
 
     /** @param remoteIds the ids that are live on the other side between {@code from} and {@code to} */
     public static ReplicaDiff of(ReplicaState leader, MessageId from, MessageId to, IdRangeSet remoteIds) {
-        IdRangeSet leaderIds = leader.liveIds(from, to);
+        IdRangeSet local = leader.liveIds(from, to);
         MessageId end = to;
-        if (leaderIds.rangeCount() > MAX_ID_RANGES) {
-            leaderIds = leaderIds.slice(0, MAX_ID_RANGES);
-            end = leaderIds.last();
+        if (local.rangeCount() > MAX_ID_RANGES) {
+            local = local.slice(0, MAX_ID_RANGES);
+            end = local.last();
         }
-        IdRangeSet remoteIdsInRange = remoteIds.within(from, end);
+        IdRangeSet remote = remoteIds.within(from, end);
         return new ReplicaDiff(
-                end,
-                leaderIds.minus(remoteIdsInRange),
-                remoteIdsInRange.minus(leaderIds),
-                leader.knownIds().within(from, end));
+                end, local.minus(remote), remote.minus(local), leader.knownIds().within(from, end));
     }
 }

@@ -145,12 +145,12 @@ public final class ReplicaRecordCodec {
             writeEntry(out, merged.copy().toEntry(true));
             int metadataBytes = out.length() - start;
             out.putId(merged.id());
-            QueueEventCodec.writePrefix(out, toPublishedEvent(merged.copy()));
+            QueueEventCodec.writePrefix(out, toPublished(merged.copy()));
             return metadataBytes;
         } else if (record instanceof ReplicaRecord.Backfilled backfilled) {
             writeEntry(out, backfilled.copy().toEntry(false));
             int metadataBytes = out.length() - start;
-            QueueEventCodec.writePrefix(out, toPublishedEvent(backfilled.copy()));
+            QueueEventCodec.writePrefix(out, toPublished(backfilled.copy()));
             return metadataBytes;
         } else {
             writeOtherRecord(out, record);
@@ -275,11 +275,11 @@ public final class ReplicaRecordCodec {
             }
             case PURGED -> {
                 MessageId id = in.getId();
-                IdRangeSet messageFlags = in.getRanges();
+                IdRangeSet excludedIds = in.getRanges();
                 if (!(QueueEventCodec.decode(in) instanceof QueueEvent.Purged purged)) {
                     throw new CodecException("not a purge");
                 }
-                record = new ReplicaRecord.Purged(id, purged, messageFlags);
+                record = new ReplicaRecord.Purged(id, purged, excludedIds);
             }
             default -> record = decodeOtherRecord(type, in);
         }
@@ -327,7 +327,7 @@ public final class ReplicaRecordCodec {
         throw new CodecException("not a publish");
     }
 
-    private static QueueEvent.Published toPublishedEvent(MessageCopy copy) {
+    private static QueueEvent.Published toPublished(MessageCopy copy) {
         return new QueueEvent.Published(
                 copy.message(), copy.publishId(), 0, copy.isRedelivered(), copy.priority(), copy.expiresAtMillis());
     }
@@ -336,7 +336,7 @@ public final class ReplicaRecordCodec {
         PublishId publishId = event.origin();
         return new MessageCopy(
                 entry.id(),
-                event.message().withOrigin(publishId),
+                event.message().withPublishId(publishId),
                 publishId,
                 event.isResent(),
                 event.priority(),
@@ -406,9 +406,9 @@ public final class ReplicaRecordCodec {
         int priority = (flags & HAS_PRIORITY) != 0 ? in.getByte() : 0;
         long deadline = (flags & HAS_DEADLINE) != 0 ? in.getVarint() : LiveMessage.NEVER;
         int headerBytes = (flags & HAS_LONG_HEADER) != 0 ? in.getInt() : 0;
-        int messageFlags = flags & ~(HAS_PRIORITY | HAS_DEADLINE | HAS_LONG_HEADER);
+        int liveFlags = flags & ~(HAS_PRIORITY | HAS_DEADLINE | HAS_LONG_HEADER);
         return new LiveMessage(
-                id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, messageFlags, priority, deadline, null);
+                id, LiveMessage.NO_POSITION, bodyBytes, headerBytes, liveFlags, priority, deadline, null);
     }
 
     /** Decodes the prefix whose length {@link #writeHead} returned: the type and the entry, without the message. */

@@ -38,7 +38,7 @@ public final class ReplicaRecovery {
             state.commit(committed.lastEvent(), NO_OP, event -> {});
         } else if (record instanceof ReplicaRecord.SettledTransients settled) {
             settled.publishes()
-                    .forEach(publish -> state.dedupeTables()
+                    .forEach(publish -> state.dedupe()
                             .addRecovered(publish.publishId(), publish.id(), publish.isResent(), state.knownIds()));
         } else if (record instanceof ReplicaRecord.Truncated truncated) {
             state.truncate(truncated.lastEvent(), NO_OP);

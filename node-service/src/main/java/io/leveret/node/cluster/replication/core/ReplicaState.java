@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <b>A restart recovers a consistent earlier state, minus the transient messages.</b> The publish of a transient
  * message is not journalled, but later records that refer to it are (Settled, Purged, Cut, SettledElsewhere). After a
  * restart, a transient message is therefore unknown if it was live, and known if it was settled. {@code epochEnds} and
- * {@code dedupeTables} may lack the last transient messages. This is harmless: a restarted replica is not in sync, so
+ * {@code dedupe} may lack the last transient messages. This is harmless: a restarted replica is not in sync, so
  * its messages are compared by id, and publishes that it lacks are accepted again in order.
  *
  * <p>Every event's id counts as known, even if the event published no message, or each settlement would leave a gap in
@@ -56,10 +56,10 @@ public final class ReplicaState {
     private final IdRangeSet knownIds;
     private IdRangeSet transientDuplicates = new IdRangeSet();
     private final ArrayDeque<TailEvent> tail = new ArrayDeque<>();
-    private final DurabilityTracker durabilityTracker = new DurabilityTracker();
+    private final DurabilityTracker durability = new DurabilityTracker();
     final AutoResyncMirrors autoResyncMirrors = new AutoResyncMirrors();
     private EpochEndIndexes epochEnds;
-    private DedupeTables dedupeTables;
+    private DedupeTables dedupe;
     private MessageId end;
     private MessageId baseEnd;
     /** Number of events committed since the last commit record was journalled. */
@@ -91,14 +91,14 @@ public final class ReplicaState {
             MessageId baseEnd,
             EpochEndIndexes epochEnds,
             IdRangeSet knownIds,
-            DedupeTables dedupeTables) {
+            DedupeTables dedupe) {
         this.isDurable = isDurable;
         this.rules = rules;
         this.end = end;
         this.baseEnd = baseEnd;
         this.epochEnds = epochEnds;
         this.knownIds = knownIds;
-        this.dedupeTables = dedupeTables;
+        this.dedupe = dedupe;
     }
 
     /** Returns the broker's view of the queue's messages. */
@@ -122,12 +122,12 @@ public final class ReplicaState {
 
     /** Marks the first {@code count} records passed to {@link ReplicaOutput#append} as on disk. */
     public void markDurable(long count) {
-        durabilityTracker.markDurable(count);
+        durability.markDurable(count);
     }
 
     /** Returns the number of records passed to {@link ReplicaOutput#append}. */
     public long appendedCount() {
-        return durabilityTracker.appendedCount();
+        return durability.appendedCount();
     }
 
     ProtocolRules rules() {
@@ -142,8 +142,8 @@ public final class ReplicaState {
         return epochEnds;
     }
 
-    DedupeTables dedupeTables() {
-        return dedupeTables;
+    DedupeTables dedupe() {
+        return dedupe;
     }
 
     /**
@@ -156,11 +156,11 @@ public final class ReplicaState {
 
     /** Returns the last event that is on the local disk. */
     public MessageId durableEnd() {
-        return durabilityTracker.durableEnd(end);
+        return durability.durableEnd(end);
     }
 
     long durableCount() {
-        return durabilityTracker.durableCount();
+        return durability.durableCount();
     }
 
     /** Returns the last announcement of a planned move, or null. */
@@ -179,17 +179,17 @@ public final class ReplicaState {
 
     IdRangeSet tailIds() {
         IdRangeSet ids = new IdRangeSet();
-        for (TailEvent event : tail) {
-            ids.add(event.event.id());
+        for (TailEvent entry : tail) {
+            ids.add(entry.event.id());
         }
         return ids;
     }
 
     /** Visits the tail's events after the given id, oldest first. */
     void forEachAfter(MessageId after, Consumer<Event> visitor) {
-        for (TailEvent event : tail) {
-            if (event.event.id().compareTo(after) > 0) {
-                visitor.accept(event.event);
+        for (TailEvent entry : tail) {
+            if (entry.event.id().compareTo(after) > 0) {
+                visitor.accept(entry.event);
             }
         }
     }
@@ -210,8 +210,7 @@ public final class ReplicaState {
         TailEvent last = tail.peekLast();
         if (last != null && !last.removed.isEmpty() && !last.isJournalled) {
             last.isJournalled = true;
-            ReplicaRecord.SettledTransients transients =
-                    JournalRecordFilter.collectSettledTransients(last, dedupeTables);
+            ReplicaRecord.SettledTransients transients = JournalRecordFilter.collectSettledTransients(last, dedupe);
             if (transients != null) {
                 append(transients, previousEnd, output);
             }
@@ -220,7 +219,7 @@ public final class ReplicaState {
     }
 
     private void append(ReplicaRecord record, MessageId previousEnd, ReplicaOutput output) {
-        durabilityTracker.onAppended(previousEnd.epoch(), previousEnd.index());
+        durability.onAppended(previousEnd.epoch(), previousEnd.index());
         output.append(record);
     }
 
@@ -246,12 +245,12 @@ public final class ReplicaState {
             recordResent(entry, resent.publishId(), resent.acceptedId());
         } else if (event instanceof ReplicaRecord.Freeze freeze
                 && rules.isEnabled(ProtocolRule.FREEZE_STOPS_TRIMMING)) {
-            dedupeTables.restorePrevious(knownIds, live::contains);
-            dedupeTables.freeze(freeze.lossyEpoch());
+            dedupe.restorePrevious(knownIds, live::contains);
+            dedupe.freeze(freeze.lossyEpoch());
         } else if (event instanceof ReplicaRecord.Thaw) {
-            entry.freezeState = dedupeTables.thaw();
-        } else if (event instanceof ReplicaRecord.MoveAnnounced announcement) {
-            lastMove = announcement;
+            entry.freezeState = dedupe.thaw();
+        } else if (event instanceof ReplicaRecord.MoveAnnounced move) {
+            lastMove = move;
         }
         knownIds.add(id.epoch(), id.index());
         epochEnds.set(id.epoch(), id.index());
@@ -264,7 +263,7 @@ public final class ReplicaState {
             live.add(LiveMessage.of(id, published));
             PublishId publishId = published.origin();
             if (publishId != null) {
-                entry.previousHighestNumber = dedupeTables.accept(publishId, id.epoch(), id.index());
+                entry.previousHighest = dedupe.accept(publishId, id.epoch(), id.index());
                 if (published.isResent()) {
                     recordResent(entry, publishId, id);
                 }
@@ -273,14 +272,14 @@ public final class ReplicaState {
         }
         queue.apply(event, id, entry::addRemoved);
         if (event instanceof QueueEvent.Settled settled) {
-            markSettledAsKnown(entry, settled.ids());
+            markSettled(entry, settled.ids());
             if (settled.why() == QueueEvent.Reason.DUPLICATE) {
-                dedupeTables.duplicateIds().addAll(settled.ids());
+                dedupe.duplicateIds().addAll(settled.ids());
             }
         }
     }
 
-    private void markSettledAsKnown(TailEvent entry, IdRangeSet ids) {
+    private void markSettled(TailEvent entry, IdRangeSet ids) {
         for (int range = 0; range < ids.rangeCount(); range++) {
             if (!knownIds.containsRange(ids.epoch(range), ids.firstIndex(range), ids.lastIndex(range))) {
                 if (rules.isEnabled(ProtocolRule.SETTLED_MARKS_KNOWN)) {
@@ -290,10 +289,10 @@ public final class ReplicaState {
             }
         }
         if (!rules.isEnabled(ProtocolRule.DEDUPE_REMEMBERS_SETTLED)) {
-            for (LiveMessage each : entry.removed) {
-                Message message = each.message();
-                if (message != null && message.origin() != null) {
-                    dedupeTables.undoAccept(message.origin(), message.origin().number() - 1);
+            for (LiveMessage removed : entry.removed) {
+                Message message = removed.message();
+                if (message != null && message.publishId() != null) {
+                    dedupe.undoAccept(message.publishId(), message.publishId().number() - 1);
                 }
             }
         }
@@ -307,7 +306,7 @@ public final class ReplicaState {
         entry.isMessageAdded = live.add(copy.toEntry(true));
         markKnown(entry, IdRangeSet.of(copy.id()));
         PublishId publishId = copy.publishId();
-        entry.isPublishIdAdded = publishId != null && dedupeTables.addMerged(publishId, copy.id(), knownIds);
+        entry.isPublishIdAdded = publishId != null && dedupe.addMerged(publishId, copy.id(), knownIds);
     }
 
     private void markKnown(TailEvent entry, IdRangeSet ids) {
@@ -320,7 +319,7 @@ public final class ReplicaState {
 
     private void recordResent(TailEvent entry, PublishId publishId, MessageId acceptedId) {
         if (rules.isEnabled(ProtocolRule.RESENT_IS_REMEMBERED)) {
-            entry.previousResentId = dedupeTables.recordResent(publishId, acceptedId);
+            entry.previousResentId = dedupe.recordResent(publishId, acceptedId);
             entry.hasResent = true;
         }
     }
@@ -350,7 +349,7 @@ public final class ReplicaState {
         for (LiveMessage message : entry.removed) {
             onReleased.accept(message);
         }
-        entry.trimDedupeTables(dedupeTables);
+        entry.trimDedupe(dedupe);
         if (entry.event instanceof ReplicaRecord.Thaw) {
             transientDuplicates.removeRange(MessageId.ZERO, entry.event.id());
         }
@@ -360,9 +359,9 @@ public final class ReplicaState {
      * Returns the dedupe tables to send to a mirror that is being cut. The tail's removals are already applied, because
      * the tail becomes base on that mirror, which therefore never processes its commit.
      */
-    DedupeTables dedupeTablesForCut() {
-        DedupeTables copy = dedupeTables.copy();
-        tail.forEach(event -> event.trimDedupeTables(copy));
+    DedupeTables dedupeForCut() {
+        DedupeTables copy = dedupe.copy();
+        tail.forEach(event -> event.trimDedupe(copy));
         return copy;
     }
 
@@ -392,22 +391,22 @@ public final class ReplicaState {
                 && queued.event() instanceof QueueEvent.Published published) {
             release(live.remove(id), onReleased);
             if (published.origin() != null && rules.isEnabled(ProtocolRule.DEDUPE_ROLLS_BACK)) {
-                dedupeTables.undoAccept(published.origin(), entry.previousHighestNumber);
+                dedupe.undoAccept(published.origin(), entry.previousHighest);
             }
             undoResent(entry, published.origin());
         } else if (entry.event instanceof ReplicaRecord.Merged merged && entry.isMessageAdded) {
             release(live.remove(merged.copy().id()), onReleased);
             if (entry.isPublishIdAdded && merged.copy().publishId() != null) {
-                dedupeTables.removeMerged(merged.copy().publishId());
+                dedupe.removeMerged(merged.copy().publishId());
             }
         } else if (entry.event instanceof ReplicaRecord.Resent resent) {
             undoResent(entry, resent.publishId());
         } else if (entry.freezeState != null) {
-            dedupeTables.undoThaw(entry.freezeState);
+            dedupe.undoThaw(entry.freezeState);
         } else if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Settled settled
                 && settled.why() == QueueEvent.Reason.DUPLICATE) {
-            dedupeTables.duplicateIds().removeAll(settled.ids());
+            dedupe.duplicateIds().removeAll(settled.ids());
         }
         if (rules.isEnabled(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {
             entry.removed.forEach(live::add);
@@ -421,7 +420,7 @@ public final class ReplicaState {
 
     private void undoResent(TailEvent entry, @Nullable PublishId publishId) {
         if (entry.hasResent && publishId != null) {
-            dedupeTables.undoRecordResent(publishId, entry.previousResentId);
+            dedupe.undoRecordResent(publishId, entry.previousResentId);
         }
     }
 
@@ -448,9 +447,9 @@ public final class ReplicaState {
         tail.clear();
         unrecordedCommits = 0;
         epochEnds = cut.epochEnds().copy();
-        DedupeTables previousTables = dedupeTables;
-        dedupeTables = cut.dedupeTables().copy();
-        dedupeTables.retainPrevious(previousTables, live::contains);
+        DedupeTables previous = dedupe;
+        dedupe = cut.dedupeTables().copy();
+        dedupe.retainPrevious(previous, live::contains);
         end = cut.end();
         baseEnd = end;
         lastMove = null;

@@ -25,22 +25,21 @@ public final class RestorePublishIds {
 
     /** Returns the number of messages that the restore has enqueued, including those that have left since. */
     public static long restoredCount(ReplicaState state, long restoreId) {
-        DedupeChannel table =
-                state.dedupeTables().channel(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL);
+        DedupeChannel table = state.dedupe().channel(PublishId.DEAD_LETTER_NODE, RESTORE_ID_LIMIT + restoreId, CHANNEL);
         return table == null ? 0 : table.highestNumber;
     }
 
     /** Returns whether the queue has no message that is newer than the last message of a restore. */
     public static boolean endsWithRestore(ReplicaState state) {
         return sources(state).stream()
-                .map(source -> state.dedupeTables()
+                .map(source -> state.dedupe()
                         .acceptedId(of(source - RESTORE_ID_LIMIT, restoredCount(state, source - RESTORE_ID_LIMIT))))
                 .filter(Objects::nonNull)
                 .anyMatch((MessageId last) -> state.queue().live().next(last) == null);
     }
 
     static List<Long> sources(ReplicaState state) {
-        return state.dedupeTables().deadLetterSources().stream()
+        return state.dedupe().deadLetterSources().stream()
                 .filter(source -> source >= RESTORE_ID_LIMIT)
                 .toList();
     }

@@ -23,7 +23,7 @@ public final class TailEvent {
     @Nullable
     IdRangeSet newlyKnownIds;
     /** For a publish, the result of {@link DedupeTables#accept}. */
-    long previousHighestNumber;
+    long previousHighest;
     /** The id that {@link DedupeTables#recordResent} replaced. Only valid if {@code hasResent} is set. */
     @Nullable
     MessageId previousResentId;
@@ -69,17 +69,17 @@ public final class TailEvent {
      */
     public static void updateBackfilledPosition(Deque<TailEvent> tail, LiveMessage positioned) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
-            List<LiveMessage> removedMessages = newestFirst.next().removed;
-            int lastIndex = removedMessages.size() - 1;
-            if (lastIndex >= 0 && removedMessages.get(lastIndex).id().equals(positioned.id())) {
-                removedMessages.set(lastIndex, positioned);
+            List<LiveMessage> removed = newestFirst.next().removed;
+            int lastIndex = removed.size() - 1;
+            if (lastIndex >= 0 && removed.get(lastIndex).id().equals(positioned.id())) {
+                removed.set(lastIndex, positioned);
                 return;
             }
         }
     }
 
     /** Removes the dedupe entries that become obsolete when this event is committed. */
-    void trimDedupeTables(DedupeTables dedupe) {
+    void trimDedupe(DedupeTables dedupe) {
         if (event instanceof ReplicaRecord.Queued queued) {
             if (queued.event() instanceof QueueEvent.Published published && published.origin() != null) {
                 dedupe.trim(published.origin(), published.floor());
@@ -121,7 +121,7 @@ public final class TailEvent {
 
     private static Message withoutBody(Message message) {
         return new Message(message.exchange(), message.routingKey(), EMPTY_BYTES, EMPTY_BYTES, message.isPersistent())
-                .withOrigin(message.origin());
+                .withPublishId(message.publishId());
     }
 
     /** Discards all message data that an undo does not need, because recovery holds many events in memory. */
@@ -129,7 +129,8 @@ public final class TailEvent {
         if (event instanceof ReplicaRecord.Queued queued && queued.event() instanceof QueueEvent.Published published) {
             Message message = published.message();
             QueueEvent.Published stripped = new QueueEvent.Published(
-                    new Message("", "", EMPTY_BYTES, EMPTY_BYTES, message.isPersistent()).withOrigin(message.origin()),
+                    new Message("", "", EMPTY_BYTES, EMPTY_BYTES, message.isPersistent())
+                            .withPublishId(message.publishId()),
                     published.origin(),
                     published.floor(),
                     published.isResent(),

@@ -14,12 +14,12 @@ public final class PeerBacklogTracker {
     /** Half of the window is for in-sync mirrors, which the {@link AdmissionScheduler} limits separately. */
     private static final long WINDOW_BYTES = 2 * HeapBudget.REPLICATION_WINDOW.bytes();
 
-    /** Allowance of every mirror, as long as its node's backlog does not exceed {@link #MAX_NODE_BACKLOG_BYTES}. */
+    /** Allowance of every mirror, as long as its node's backlog does not exceed {@link #MAX_BACKLOG_BYTES}. */
     private static final long MIN_MIRROR_BYTES = 128 << 10;
 
-    private static final long MAX_NODE_BACKLOG_BYTES = WINDOW_BYTES * 3 / 2;
+    private static final long MAX_BACKLOG_BYTES = WINDOW_BYTES * 3 / 2;
 
-    private static final long BUSY_THRESHOLD_BYTES = 512 << 10;
+    private static final long BUSY_BYTES = 512 << 10;
     /** Corresponds to 25 MB/s. */
     private static final long NANOS_PER_BYTE = 40;
 
@@ -37,7 +37,7 @@ public final class PeerBacklogTracker {
 
     /** Records bytes sent to a node, whose total backlog is now {@code nodeBacklog}. */
     void onSent(int node, long bytes, long nodeBacklog) {
-        if (nodeBacklog >= BUSY_THRESHOLD_BYTES) {
+        if (nodeBacklog >= BUSY_BYTES) {
             long now = clock.getAsLong();
             busyUntil.compute(node, (key, deadline) -> {
                 long remainingNanos = deadline == null ? 0 : Math.max(0, deadline - now);
@@ -52,7 +52,7 @@ public final class PeerBacklogTracker {
      */
     public boolean isBusy(int node) {
         Long deadline = busyUntil.get(node);
-        return deadline != null && deadline - clock.getAsLong() > BUSY_THRESHOLD_BYTES * NANOS_PER_BYTE;
+        return deadline != null && deadline - clock.getAsLong() > BUSY_BYTES * NANOS_PER_BYTE;
     }
 
     public long backlogNanos(int node) {
@@ -61,7 +61,7 @@ public final class PeerBacklogTracker {
 
     /** Estimates how long a slow disk or network needs for a backlog. A small one is ignored. */
     public static long drainNanos(long bytes) {
-        return bytes < BUSY_THRESHOLD_BYTES ? 0 : bytes * SLOW_NANOS_PER_BYTE;
+        return bytes < BUSY_BYTES ? 0 : bytes * SLOW_NANOS_PER_BYTE;
     }
 
     /** Returns the node's backlog counter. */
@@ -71,6 +71,6 @@ public final class PeerBacklogTracker {
 
     /** Returns how many unacknowledged bytes one mirror may have, given its node's total backlog. */
     static long mirrorAllowance(long nodeBacklog) {
-        return nodeBacklog > MAX_NODE_BACKLOG_BYTES ? 0 : Math.max(MIN_MIRROR_BYTES, WINDOW_BYTES - nodeBacklog);
+        return nodeBacklog > MAX_BACKLOG_BYTES ? 0 : Math.max(MIN_MIRROR_BYTES, WINDOW_BYTES - nodeBacklog);
     }
 }

@@ -55,7 +55,7 @@ public final class SyncScheduler {
         }
     }
 
-    private final Map<PeerLink, TreeSet<Permit>> waitingByLink = new HashMap<>();
+    private final Map<PeerLink, TreeSet<Permit>> waiting = new HashMap<>();
     private long nextSequence;
     private int activeReads;
     private long reservedBytes;
@@ -64,9 +64,7 @@ public final class SyncScheduler {
     /** @param onGranted may run on any thread with the lock held, so it must only hand off the permit */
     public synchronized Permit submit(Request request, Consumer<Permit> onGranted) {
         Permit permit = new Permit(request, onGranted);
-        waitingByLink
-                .computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER))
-                .add(permit);
+        waiting.computeIfAbsent(request.link(), link -> new TreeSet<>(ORDER)).add(permit);
         dispatch();
         return permit;
     }
@@ -78,7 +76,7 @@ public final class SyncScheduler {
     }
 
     private void remove(Permit permit) {
-        waitingByLink.computeIfPresent(permit.request.link(), (link, queue) -> {
+        waiting.computeIfPresent(permit.request.link(), (link, queue) -> {
             queue.remove(permit);
             return queue.isEmpty() ? null : queue;
         });
@@ -106,9 +104,9 @@ public final class SyncScheduler {
 
     private @Nullable TreeSet<Permit> nextReadyQueue() {
         TreeSet<Permit> best = null;
-        for (TreeSet<Permit> each : waitingByLink.values()) {
-            if (isReady(each.first().request) && (best == null || ORDER.compare(each.first(), best.first()) < 0)) {
-                best = each;
+        for (TreeSet<Permit> queue : waiting.values()) {
+            if (isReady(queue.first().request) && (best == null || ORDER.compare(queue.first(), best.first()) < 0)) {
+                best = queue;
             }
         }
         return best;

@@ -76,7 +76,7 @@ public final class AuthenticationResource {
         // With "by", the operator is only checking a password, which does not count as a login attempt.
         if (!request.query().containsKey("by")) {
             String user = login == null ? attempt.user() : login.user().value();
-            authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.clientAddress(), user, login != null);
+            authenticator().attempts().recordAttempt(LoginAttempts.HTTP, attempt.address(), user, login != null);
         }
         return loginResponse(login, credentials.password());
     }
@@ -150,11 +150,9 @@ public final class AuthenticationResource {
         return HandlerResponse.ok(new LoginExplainer(resources.context(), request.query()).explain(attempt));
     }
 
-    private static Attempt toAttempt(Credentials credentials) {
+    private static Attempt toAttempt(Credentials creds) {
         return new Attempt(
-                credentials.username(),
-                credentials.password().getBytes(StandardCharsets.UTF_8),
-                parseAddress(credentials.peerHost()));
+                creds.username(), creds.password().getBytes(StandardCharsets.UTF_8), parseAddress(creds.peerHost()));
     }
 
     private static InetAddress parseAddress(String host) {
@@ -192,7 +190,7 @@ public final class AuthenticationResource {
                         .map(node -> backendsOf(node, image))
                         .toList();
         List<AuthBackendView> backends = new ArrayList<>(localBackends());
-        remoteBackends.forEach(each -> backends.addAll(Await.result(each)));
+        remoteBackends.forEach(stage -> backends.addAll(Await.result(stage)));
         return backends;
     }
 
@@ -203,6 +201,6 @@ public final class AuthenticationResource {
                 .thenApply(response -> response.status() == NOT_FOUND // older releases lack this route
                         ? List.<AuthBackendView>of()
                         : List.of(Json.convert(Json.parse(response.body()), AuthBackendView[].class)))
-                .exceptionally(thrown -> List.of(new AuthBackendView(node.value(), null, "the node did not respond")));
+                .exceptionally(e -> List.of(new AuthBackendView(node.value(), null, "the node did not respond")));
     }
 }

@@ -99,17 +99,17 @@ record LoginExplainer(ControlContext context, Map<String, String> query) {
         List<String> notes = new CopyOnWriteArrayList<>();
         String outcome = Await.result(context.authenticator()
                 .explain(login, check, notes::add)
-                .handle((isAllowed, thrown) -> {
-                    if (thrown == null) {
+                .handle((isAllowed, failure) -> {
+                    if (failure == null) {
                         return isAllowed ? ALLOWED : REFUSED;
                     }
-                    notes.add(((BackendUnavailableException) Causes.unwrap(thrown)).reason());
+                    notes.add(((BackendUnavailableException) Causes.unwrap(failure)).reason());
                     return UNAVAILABLE;
                 }));
         Authorizer authorizer = context.authenticator().authorizerFor(login);
-        String missingPermission = outcome.equals(REFUSED) ? authorizer.refusalHint(check) : null;
-        if (missingPermission != null) {
-            notes.add(missingPermission);
+        String hint = outcome.equals(REFUSED) ? authorizer.refusalHint(check) : null;
+        if (hint != null) {
+            notes.add(hint);
         } else if (outcome.equals(ALLOWED) && check.kind() == AccessCheck.Kind.VHOST) {
             authorizer.scopesIn(check.vhost()).forEach(scope -> notes.add(scope.toString()));
             notes.addAll(patterns(

@@ -22,15 +22,12 @@ public final class LoginResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add(
-                        "GET",
-                        "auth/attempts/{node}",
-                        request -> handleOrForward(request, "", list(LoginAttempts::protocols)))
+        routes.add("GET", "auth/attempts/{node}", request -> dispatch(request, "", lister(LoginAttempts::protocols)))
                 .add(
                         "GET",
                         "auth/attempts/{node}/source",
-                        request -> handleOrForward(request, "/source", list(LoginAttempts::sources)))
-                .add("DELETE", "auth/attempts/{node}", request -> handleOrForward(request, "", LoginResource::reset))
+                        request -> dispatch(request, "/source", lister(LoginAttempts::sources)))
+                .add("DELETE", "auth/attempts/{node}", request -> dispatch(request, "", LoginResource::reset))
                 .addForOperator("PUT", "node/login-sources", request -> trackSources(true))
                 .addForOperator("DELETE", "node/login-sources", request -> trackSources(false));
     }
@@ -40,7 +37,7 @@ public final class LoginResource {
         return HandlerResponse.noContent();
     }
 
-    private static Function<LoginAttempts, HandlerResponse> list(
+    private static Function<LoginAttempts, HandlerResponse> lister(
             Function<LoginAttempts, List<LoginAttempts.Row>> rows) {
         return attempts -> HandlerResponse.ok(
                 rows.apply(attempts).stream().map(LoginResource::view).toList());
@@ -52,17 +49,17 @@ public final class LoginResource {
     }
 
     /** Handles the request locally, or forwards it to the node named in the path. */
-    private HandlerResponse handleOrForward(
-            ControlRequest request, String pathSuffix, Function<LoginAttempts, HandlerResponse> localHandler) {
+    private HandlerResponse dispatch(
+            ControlRequest request, String suffix, Function<LoginAttempts, HandlerResponse> handler) {
         NodeName node = new NodeName(request.pathParam("node"));
         ControlContext context = resources.context();
         if (node.equals(context.store().localNode())) {
-            return localHandler.apply(context.authenticator().attempts());
+            return handler.apply(context.authenticator().attempts());
         }
         if (!context.store().cluster().isLive(node)) {
             throw ControlApiException.notFound();
         }
-        String path = PercentEncoding.path("auth", "attempts", node.value()) + pathSuffix;
+        String path = PercentEncoding.path("auth", "attempts", node.value()) + suffix;
         return resources.cluster().forward(node, request.method(), path, new byte[0]);
     }
 

@@ -106,9 +106,8 @@ public final class PermissionResource {
     private HandlerResponse listForUser(ControlRequest request) {
         DefinitionsImage image = image();
         String user = requireUser(request, image).value();
-        return HandlerResponse.ok(listAll(image).stream()
-                .filter(permission -> permission.user().equals(user))
-                .toList());
+        return HandlerResponse.ok(
+                listAll(image).stream().filter(view -> view.user().equals(user)).toList());
     }
 
     private void requireVhostAndUser(VhostName vhost, UserName user) {
@@ -178,7 +177,7 @@ public final class PermissionResource {
         DefinitionsImage image = image();
         String user = requireUser(request, image).value();
         return HandlerResponse.ok(listAllTopics(image).stream()
-                .filter(permission -> permission.user().equals(user))
+                .filter(view -> view.user().equals(user))
                 .toList());
     }
 

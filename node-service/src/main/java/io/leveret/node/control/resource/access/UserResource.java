@@ -92,7 +92,7 @@ public final class UserResource {
             throw ControlApiException.badRequest("tags_not_present");
         }
         String algorithm = body.path("hashing_algorithm").asString(PasswordHash.SHA_256);
-        UserDefinition user = parseDefinition(
+        UserDefinition user = parseUser(
                 name(request.pathParam("user")),
                 body,
                 algorithm,
@@ -103,16 +103,15 @@ public final class UserResource {
     /**
      * Parses a user from a request or a definitions file.
      *
-     * @param hashingAlgorithm the hashing algorithm, used if the body contains a password hash
+     * @param hashAlgorithm the hashing algorithm, used if the body contains a password hash
      */
-    public static UserDefinition parseDefinition(
-            UserName name, JsonNode body, String hashingAlgorithm, Randomness randomness) {
+    public static UserDefinition parseUser(UserName name, JsonNode body, String hashAlgorithm, Randomness random) {
         boolean hasHash = body.path("password_hash").isString();
         boolean hasPassword = body.path("password").isString();
         if (hasHash && hasPassword) {
             throw ControlApiException.badRequest("both_password_and_password_hash_are_provided");
         }
-        String algorithm = hashingAlgorithm;
+        String algorithm = hashAlgorithm;
         String hash = "";
         if (hasHash) {
             hash = validateHash(body.path("password_hash").stringValue());
@@ -124,7 +123,7 @@ public final class UserResource {
             String password = body.path("password").asString("");
             if (!password.isEmpty()) {
                 byte[] salt = new byte[SALT_BYTES];
-                randomness.fill(salt);
+                random.fill(salt);
                 hash = PasswordHash.of(password, salt);
             }
         }

@@ -33,9 +33,7 @@ public final class BridgeResource {
         // Skip the other nodes if there are no bridges, so that an unresponsive node cannot delay the overview.
         List<BridgeSummary> summaries = new ArrayList<>(
                 bridges.hasPlannedBridges()
-                        ? resources
-                                .cluster()
-                                .collectFromAllNodes(bridges.summaries(), "/node/bridges", BridgeSummary.class)
+                        ? resources.cluster().collectAll(bridges.summaries(), "/node/bridges", BridgeSummary.class)
                         : bridges.summaries());
         bridges.unplannedKinds().forEach(kind -> summaries.add(new BridgeSummary(kind.lowerCaseName(), 1, 1, 0)));
         Map<String, BridgeSummary> byKind = new LinkedHashMap<>();

@@ -74,7 +74,7 @@ public final class FederationResource {
             return links;
         }
         List<FederationLinkView> running =
-                cluster.collectFromAllNodes(localLinks(), "/node/federation-links", FederationLinkView.class);
+                cluster.collectAll(localLinks(), "/node/federation-links", FederationLinkView.class);
         Map<String, FederationLinkView> byId = running.stream()
                 .collect(Collectors.toMap(FederationLinkView::id, link -> link, (first, second) -> first));
         plans.byTask().forEach((task, plan) -> {
@@ -91,7 +91,7 @@ public final class FederationResource {
         VhostName vhost = request.vhost();
         String id = request.pathParam("link");
         FederationLinkView link = listLinks(vhost::equals).stream()
-                .filter(each -> each.id().equals(id) && each.node() != null)
+                .filter(view -> view.id().equals(id) && view.node() != null)
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
         NodeName owner = new NodeName(String.valueOf(link.node()));

@@ -61,18 +61,17 @@ public final class ShovelList {
     /**
      * Lists the shovels of the matching vhosts, including those that are not running or whose node does not respond.
      */
-    List<ShovelView> list(Predicate<VhostName> vhostFilter) {
+    List<ShovelView> list(Predicate<VhostName> filter) {
         ClusterImage image = resources.cluster().image();
         Map<Key, ShovelView> dynamicShovels = new HashMap<>();
         Map<Key, ShovelView> staticShovels = new TreeMap<>();
-        for (ShovelView shovel :
-                resources.cluster().collectFromAllNodes(localShovels(), "/node/shovels", ShovelView.class)) {
+        for (ShovelView shovel : resources.cluster().collectAll(localShovels(), "/node/shovels", ShovelView.class)) {
             (shovel.definedIn() == null ? dynamicShovels : staticShovels)
                     .merge(Key.of(shovel), shovel, (first, second) -> first.node() == null ? second : first);
         }
         List<ShovelView> shovels = new ArrayList<>();
         image.definitions().vhosts().keySet().stream()
-                .filter(vhostFilter)
+                .filter(filter)
                 .flatMap(vhost -> image.definitions().parameters(vhost).stream())
                 .filter(parameter -> parameter.component().equals(ShovelReader.COMPONENT))
                 .forEach(parameter -> {
@@ -81,9 +80,9 @@ public final class ShovelList {
                     shovels.add(view == null ? idleView(parameter, image.definitions()) : view);
                 });
         staticShovels.values().stream()
-                .filter(shovel -> vhostFilter.test(new VhostName(shovel.vhost())))
+                .filter(shovel -> filter.test(new VhostName(shovel.vhost())))
                 .forEach(shovels::add);
-        List<ShovelView> links = new StandbyList(resources).asShovels(vhostFilter);
+        List<ShovelView> links = new StandbyList(resources).asShovels(filter);
         shovels.removeIf(shovel -> links.stream().anyMatch(link -> Key.of(link).equals(Key.of(shovel))));
         shovels.addAll(links);
         return shovels;

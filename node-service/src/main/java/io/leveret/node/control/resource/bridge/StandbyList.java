@@ -26,21 +26,20 @@ record StandbyList(ResourceContext resources) {
                 .toList();
     }
 
-    List<StandbyView> list(Predicate<VhostName> vhostFilter) {
+    List<StandbyView> list(Predicate<VhostName> filter) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        List<VhostName> vhosts = image.internal().replications().keySet().stream()
-                .filter(vhostFilter)
-                .toList();
+        List<VhostName> vhosts =
+                image.internal().replications().keySet().stream().filter(filter).toList();
         ReplicationLinks links = resources.context().links();
-        List<StandbyView> reported = vhosts.stream()
-                        .anyMatch(vhost -> image.role(vhost) == VhostReplicationState.Role.PASSIVE)
-                ? resources.cluster().collectFromAllNodes(links.localStatus(), "/node/standby", StandbyView.class)
-                : List.of();
+        List<StandbyView> reported =
+                vhosts.stream().anyMatch(vhost -> image.role(vhost) == VhostReplicationState.Role.PASSIVE)
+                        ? resources.cluster().collectAll(links.localStatus(), "/node/standby", StandbyView.class)
+                        : List.of();
         Map<String, Long> setAside = vhosts.isEmpty()
                 ? Map.of()
                 : resources
                         .cluster()
-                        .collectFromAllNodes(localSetAsideCounts(), "/node/standby-set-aside", SetAsideCount.class)
+                        .collectAll(localSetAsideCounts(), "/node/standby-set-aside", SetAsideCount.class)
                         .stream()
                         .collect(Collectors.toMap(SetAsideCount::vhost, SetAsideCount::messages, Long::sum));
         return vhosts.stream()
@@ -62,27 +61,26 @@ record StandbyList(ResourceContext resources) {
     }
 
     /** Like {@link #list}, but adds the followers of each vhost that is not passive. */
-    List<StandbyView> listWithFollowers(Predicate<VhostName> vhostFilter) {
-        List<StandbyView> vhosts = list(vhostFilter);
-        if (vhosts.stream().allMatch(standby -> standby.link() != null)) {
+    List<StandbyView> listWithFollowers(Predicate<VhostName> filter) {
+        List<StandbyView> vhosts = list(filter);
+        if (vhosts.stream().allMatch(view -> view.link() != null)) {
             return vhosts;
         }
-        List<RemoteClusterStatus> remoteStatuses = resources
+        List<RemoteClusterStatus> remotes = resources
                 .cluster()
-                .collectFromAllNodes(
+                .collectAll(
                         resources.context().pairManager().remoteStatuses(),
                         "/node/standby/sightings",
                         RemoteClusterStatus.class);
         return vhosts.stream()
-                .map(standby ->
-                        standby.link() == null ? RemoteClusterStatus.addToView(standby, remoteStatuses) : standby)
+                .map(view -> view.link() == null ? RemoteClusterStatus.addToView(view, remotes) : view)
                 .toList();
     }
 
     /** Presents replication links as shovels, as in release 0.3.0, because scripts read the lag from there. */
-    List<ShovelView> asShovels(Predicate<VhostName> vhostFilter) {
-        return list(vhostFilter).stream()
-                .flatMap(standby -> Stream.ofNullable(standby.link()).map(link -> toShovelView(standby, link)))
+    List<ShovelView> asShovels(Predicate<VhostName> filter) {
+        return list(filter).stream()
+                .flatMap(view -> Stream.ofNullable(view.link()).map(link -> toShovelView(view, link)))
                 .toList();
     }
 

@@ -27,18 +27,18 @@ import tools.jackson.databind.JsonNode;
  */
 public final class StandbyResource {
     private final ResourceContext resources;
-    private final StandbyList standbyList;
+    private final StandbyList standbys;
 
     public StandbyResource(ResourceContext resources) {
         this.resources = resources;
-        this.standbyList = new StandbyList(resources);
+        this.standbys = new StandbyList(resources);
     }
 
     public void addTo(Routes routes) {
         routes.add(
                         "GET",
                         "standby",
-                        request -> HandlerResponse.ok(standbyList.listWithFollowers(vhost -> true).stream()
+                        request -> HandlerResponse.ok(standbys.listWithFollowers(vhost -> true).stream()
                                 .map(StandbyView::withoutQueues)
                                 .toList()))
                 .add("GET", "standby/{vhost}", request -> HandlerResponse.ok(requireStatus(request.vhost())))
@@ -47,14 +47,14 @@ public final class StandbyResource {
                         "node/standby",
                         request ->
                                 HandlerResponse.ok(resources.context().links().localStatus()))
-                .add("GET", "node/standby-set-aside", request -> HandlerResponse.ok(standbyList.localSetAsideCounts()))
+                .add("GET", "node/standby-set-aside", request -> HandlerResponse.ok(standbys.localSetAsideCounts()))
                 .add("PUT", "standby/{vhost}", this::follow)
                 .add("POST", "standby/{vhost}/promote", this::promote)
                 .add("POST", "standby/{vhost}/switchover", this::switchOver);
     }
 
     private StandbyView requireStatus(VhostName vhost) {
-        return standbyList.listWithFollowers(vhost::equals).stream()
+        return standbys.listWithFollowers(vhost::equals).stream()
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
     }
@@ -96,10 +96,10 @@ public final class StandbyResource {
         if (resources.requireVhost(vhost).definitions().role(vhost) == VhostReplicationState.Role.ACTIVE) {
             throw ControlApiException.badRequest("vhost '" + vhost + "' is already active");
         }
-        StandbyView previousStatus = requireStatus(vhost).withoutQueues();
+        StandbyView previous = requireStatus(vhost).withoutQueues();
         try {
             resources.requireWritable().links().promote(vhost);
-            return HandlerResponse.ok(previousStatus);
+            return HandlerResponse.ok(previous);
         } catch (LinkException e) {
             throw toApiError(e);
         }

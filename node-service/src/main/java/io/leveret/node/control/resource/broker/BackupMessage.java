@@ -41,9 +41,8 @@ record BackupMessage(
         int from = part == null ? 0 : offset;
         int to = (int) Math.min(bytes.length, (long) from + maxBytes);
         List<String> chunks = new ArrayList<>();
-        for (int position = from; position < to; position += CHUNK_BYTES) {
-            chunks.add(
-                    base64.encodeToString(Arrays.copyOfRange(bytes, position, Math.min(to, position + CHUNK_BYTES))));
+        for (int pos = from; pos < to; pos += CHUNK_BYTES) {
+            chunks.add(base64.encodeToString(Arrays.copyOfRange(bytes, pos, Math.min(to, pos + CHUNK_BYTES))));
         }
         return new BackupMessage(
                 message.exchange(), message.routingKey(), base64.encodeToString(message.header()), chunks, due, part);

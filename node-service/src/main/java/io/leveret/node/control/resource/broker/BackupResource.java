@@ -44,15 +44,15 @@ public final class BackupResource {
     private static final int GONE = 410;
 
     private final ResourceContext resources;
-    private final BodyAssembler partialBody = new BodyAssembler();
+    private final BodyAssembler assembler = new BodyAssembler();
 
     public BackupResource(ResourceContext resources) {
         this.resources = resources;
     }
 
     public void addTo(Routes routes) {
-        routes.add("POST", "backup/{vhost}/{queue}/read", request -> withExistingQueue(request, this::read))
-                .add("POST", "backup/{vhost}/{queue}/restore", request -> withExistingQueue(request, this::restore))
+        routes.add("POST", "backup/{vhost}/{queue}/read", request -> withQueue(request, this::read))
+                .add("POST", "backup/{vhost}/{queue}/restore", request -> withQueue(request, this::restore))
                 .add("POST", "backup/{vhost}/{queue}/write", this::write);
     }
 
@@ -72,7 +72,7 @@ public final class BackupResource {
     }
 
     /** Runs the action, and reports any failure as 410 Gone if the queue was deleted in the meantime. */
-    private HandlerResponse withExistingQueue(
+    private HandlerResponse withQueue(
             ControlRequest request, BiFunction<ControlRequest, QueuePlacement, HandlerResponse> action) {
         QueuePlacement queue = requirePlacement(request);
         try {
@@ -108,7 +108,7 @@ public final class BackupResource {
         HandlerResponse response = resources.cluster().forward(leader, "POST", path, body);
         // Reword the error, or leveretctl would attribute it to the node it called and give up.
         if (response.body() instanceof JsonNode json
-                && json.path("reason").asString("").equals(ResourceContext.BROKER_STOPPED_REASON)) {
+                && json.path("reason").asString("").equals(ResourceContext.BROKER_STOPPED)) {
             throw ControlApiException.unavailable(
                     "the broker of its leader " + leader + " is stopped or still starting");
         }
@@ -126,10 +126,10 @@ public final class BackupResource {
         if (cursor.incarnation() != queue.incarnation()) {
             throw queueGone();
         }
-        HandlerResponse leaderResponse = forwardToLeader(
+        HandlerResponse forwarded = forwardToLeader(
                 request, queue, offset == null ? "read" : "read?offset=" + offset, Json.toBytes(cursor));
-        if (leaderResponse != null) {
-            return leaderResponse;
+        if (forwarded != null) {
+            return forwarded;
         }
         ControlContext context = resources.context();
         QueuePage page = readPage(context, queue, cursor);
@@ -181,14 +181,13 @@ public final class BackupResource {
             long restore, long first, @Nullable List<BackupMessage> messages) {}
 
     private HandlerResponse restore(ControlRequest request, QueuePlacement queue) {
-        HandlerResponse leaderResponse = forwardToLeader(request, queue, "restore", request.body());
-        if (leaderResponse != null) {
-            return leaderResponse;
+        HandlerResponse forwarded = forwardToLeader(request, queue, "restore", request.body());
+        if (forwarded != null) {
+            return forwarded;
         }
         ControlContext context = resources.context();
-        RestoreRequest restoreRequest = request.json(RestoreRequest.class);
-        RestorePage page = new RestorePage(
-                restoreRequest.restore, restoreRequest.first, assembleMessages(restoreRequest, queue, context));
+        RestoreRequest batch = request.json(RestoreRequest.class);
+        RestorePage page = new RestorePage(batch.restore, batch.first, assemble(batch, queue, context));
         return HandlerResponse.ok(Await.result(context.replicas()
                 .restore(queue, page)
                 .exceptionally(failure -> {
@@ -199,9 +198,8 @@ public final class BackupResource {
                 })));
     }
 
-    private List<SavedMessage> assembleMessages(
-            RestoreRequest restoreRequest, QueuePlacement queue, ControlContext context) {
-        List<BackupMessage> messages = restoreRequest.messages;
+    private List<SavedMessage> assemble(RestoreRequest request, QueuePlacement queue, ControlContext context) {
+        List<BackupMessage> messages = request.messages;
         if (messages == null || messages.isEmpty()) {
             return List.of();
         }
@@ -216,9 +214,9 @@ public final class BackupResource {
         if (part == null || messages.size() > 1) {
             throw ControlApiException.badRequest("a part of a message must be alone in its request");
         }
-        BodyAssembler.MessageKey messageKey =
-                new BodyAssembler.MessageKey(queue.incarnation(), restoreRequest.restore, restoreRequest.first);
-        byte[] body = partialBody.add(messageKey, part, message.decodeBody(), context);
+        BodyAssembler.MessageKey key =
+                new BodyAssembler.MessageKey(queue.incarnation(), request.restore, request.first);
+        byte[] body = assembler.add(key, part, message.decodeBody(), context);
         return body == null ? List.of() : List.of(message.toSavedMessage(body));
     }
 
@@ -245,11 +243,11 @@ public final class BackupResource {
         List<RoutedMessage> admitted =
                 messages.stream().map(message -> path.admit(message, queue)).toList();
         // Mark as redelivered, because the original cluster may already have delivered any of them.
-        int refusedCount = Await.result(
+        int refused = Await.result(
                 context.vhosts().newPublisher(context.executor(), false).publishAndClose(path, admitted, true));
-        if (refusedCount > 0) {
+        if (refused > 0) {
             throw ControlApiException.badRequest(
-                    "it refused " + refusedCount + " messages: it is full, or has no leader, or too few mirrors");
+                    "it refused " + refused + " messages: it is full, or has no leader, or too few mirrors");
         }
         if (!queue.equals(context.queues().find(name))) {
             throw queueGone(); // a deleted queue confirms everything

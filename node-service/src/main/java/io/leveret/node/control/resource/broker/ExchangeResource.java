@@ -63,7 +63,7 @@ public final class ExchangeResource {
                 .add("PUT", "exchanges/{vhost}/{exchange}", this::declare)
                 .add("DELETE", "exchanges/{vhost}/{exchange}", this::delete)
                 .add("GET", "exchanges/{vhost}/{exchange}/bindings/source", this::bindingsFrom)
-                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source/page", this::pageOfBindings)
+                .add("GET", "exchanges/{vhost}/{exchange}/bindings/source/page", this::bindingsPage)
                 .add("GET", "exchanges/{vhost}/{exchange}/bindings/destination", this::bindingsToExchange)
                 .add("GET", "queues/{vhost}/{queue}/bindings", this::bindingsToQueue)
                 .add("GET", "bindings", this::allBindings)
@@ -103,16 +103,12 @@ public final class ExchangeResource {
                 .flatMap(vhost -> image.definitions().exchanges(vhost).values().stream())
                 .toList();
         PolicyMatcherCache matchers = new PolicyMatcherCache();
-        ExchangeStats exchangeStats =
-                exchangeStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
-        Map<QueueName, Long> delayQueueLengths = delayQueueLengths(request, exchanges);
+        ExchangeStats stats =
+                collectStats(request, Set.of(Part.EXCHANGES), Selection.ALL.withSamples(request, exchanges.size()));
+        Map<QueueName, Long> delayed = delayQueueLengths(request, exchanges);
         return HandlerResponse.ok(exchanges.stream()
                 .map(exchange -> view(
-                        exchange,
-                        matchers.forExchange(image.definitions(), exchange.name()),
-                        exchangeStats,
-                        delayQueueLengths,
-                        false))
+                        exchange, matchers.forExchange(image.definitions(), exchange.name()), stats, delayed, false))
                 .toList());
     }
 
@@ -137,7 +133,7 @@ public final class ExchangeResource {
     }
 
     /** Collects the publish statistics of exchanges from all nodes. */
-    private ExchangeStats exchangeStats(ControlRequest request, Set<Part> parts, Selection selection) {
+    private ExchangeStats collectStats(ControlRequest request, Set<Part> parts, Selection selection) {
         return new ExchangeStats(
                 request.flag("disable_stats") ? List.of() : resources.cluster().reports(parts, selection));
     }
@@ -149,8 +145,8 @@ public final class ExchangeResource {
     private static ExchangeView view(
             ExchangeDefinition exchange,
             EffectivePolicy policy,
-            ExchangeStats exchangeStats,
-            Map<QueueName, Long> delayQueueLengths,
+            ExchangeStats stats,
+            Map<QueueName, Long> delayed,
             boolean isDetailed) {
         String name = exchange.name().value();
         boolean isPredeclared = name.isEmpty() || name.startsWith("amq.");
@@ -164,9 +160,9 @@ public final class ExchangeResource {
                 exchange.arguments(),
                 isPredeclared ? "rmq-internal" : null,
                 policy.policy(),
-                exchangeStats.stats(exchange.name()),
-                isDetailed ? exchangeStats.incoming(exchange.name()) : null,
-                DelayQueue.isNeededBy(exchange) ? delayQueueLengths.get(DelayQueue.nameFor(exchange.name())) : null);
+                stats.stats(exchange.name()),
+                isDetailed ? stats.incoming(exchange.name()) : null,
+                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.nameFor(exchange.name())) : null);
     }
 
     private HandlerResponse get(ControlRequest request) {
@@ -175,12 +171,12 @@ public final class ExchangeResource {
         if (exchange == null) {
             throw ControlApiException.notFound();
         }
-        ExchangeStats exchangeStats = exchangeStats(
+        ExchangeStats stats = collectStats(
                 request, Set.of(Part.EXCHANGES, Part.CHANNELS, Part.DETAILS), Selection.ALL.withSamples(request));
         return HandlerResponse.ok(view(
                 exchange,
                 new PolicyMatcherCache().forExchange(image.definitions(), exchange.name()),
-                exchangeStats,
+                stats,
                 delayQueueLengths(request, List.of(exchange)),
                 true));
     }
@@ -220,25 +216,25 @@ public final class ExchangeResource {
     private HandlerResponse bindingsFrom(ControlRequest request) {
         ExchangeName source = name(request);
         ClusterImage image = resources.requireVhost(source.vhost());
-        return HandlerResponse.ok(bindingViews(
+        return HandlerResponse.ok(views(
                 image.definitions(), source.vhost(), binding -> binding.source().equals(source)));
     }
 
-    private HandlerResponse pageOfBindings(ControlRequest request) {
+    private HandlerResponse bindingsPage(ControlRequest request) {
         ExchangeName source = name(request);
         DefinitionsImage image = resources.requireVhost(source.vhost()).definitions();
-        String searchText = request.query().getOrDefault("text", "");
+        String text = request.query().getOrDefault("text", "");
         if (source.value().isEmpty()) {
             return HandlerResponse.ok(BindingPage.of(
                     image.queues(source.vhost()).keySet(),
-                    queue -> queue.contains(searchText),
+                    queue -> queue.contains(text),
                     request.page(),
                     queue -> view(implicitBinding(source.vhost(), queue))));
         }
         return HandlerResponse.ok(BindingPage.of(
                 image.bindingsFrom(source),
-                binding -> binding.destination().name().contains(searchText)
-                        || binding.bindingKey().contains(searchText),
+                binding -> binding.destination().name().contains(text)
+                        || binding.bindingKey().contains(text),
                 request.page(),
                 ExchangeResource::view));
     }
@@ -268,13 +264,13 @@ public final class ExchangeResource {
     private HandlerResponse allBindings(ControlRequest request) {
         DefinitionsImage image = resources.cluster().image().definitions();
         List<BindingView> bindings = new ArrayList<>();
-        image.vhosts().keySet().forEach(vhost -> bindings.addAll(bindingViews(image, vhost, binding -> true)));
+        image.vhosts().keySet().forEach(vhost -> bindings.addAll(views(image, vhost, binding -> true)));
         return HandlerResponse.ok(bindings);
     }
 
     private HandlerResponse bindingsOfVhost(ControlRequest request) {
         DefinitionsImage image = resources.requireVhost(request.vhost()).definitions();
-        return HandlerResponse.ok(bindingViews(image, request.vhost(), binding -> true));
+        return HandlerResponse.ok(views(image, request.vhost(), binding -> true));
     }
 
     /** Returns the implicit binding of a queue to the default exchange. */
@@ -282,7 +278,7 @@ public final class ExchangeResource {
         return new BindingDefinition(new ExchangeName(vhost, ""), new Destination(Kind.QUEUE, queue), queue, Map.of());
     }
 
-    private static List<BindingView> bindingViews(
+    private static List<BindingView> views(
             DefinitionsImage image, VhostName vhost, Predicate<BindingDefinition> filter) {
         List<BindingView> bindings = new ArrayList<>();
         image.queues(vhost).keySet().stream()
@@ -313,7 +309,7 @@ public final class ExchangeResource {
         DefinitionsImage image = resources.requireVhost(vhost).definitions();
         ExchangeName source = name(vhost, request.pathParam("exchange"));
         Destination destination = destination(request, kind);
-        return bindingViews(
+        return views(
                         image,
                         vhost,
                         binding -> binding.source().equals(source)

@@ -26,9 +26,9 @@ final class MessageFetcher implements Subscriber {
     private final QueueHandle queue;
     private final int maxPayloadBytes;
     private final ResponseBudget budget;
-    private final List<FetchedEntry> fetched = new ArrayList<>();
-    private final CompletableFuture<List<FetchedEntry>> result = new CompletableFuture<>();
-    private @Nullable FetchedEntry lastDelivered;
+    private final List<Fetched> fetched = new ArrayList<>();
+    private final CompletableFuture<List<Fetched>> result = new CompletableFuture<>();
+    private @Nullable Fetched lastDelivered;
     private BiConsumer<Message, Boolean> traceListener = (message, isRedelivered) -> {};
 
     /** @param maxPayloadBytes number of bytes to keep of each payload */
@@ -57,7 +57,7 @@ final class MessageFetcher implements Subscriber {
      * @param payload the body, truncated to the payload limit
      * @param remaining number of ready messages that remain in the queue
      */
-    record FetchedEntry(
+    record Fetched(
             long number,
             String exchange,
             String routingKey,
@@ -66,8 +66,8 @@ final class MessageFetcher implements Subscriber {
             byte[] payload,
             boolean isRedelivered,
             long remaining) {
-        FetchedEntry withRemaining(long newRemaining) {
-            return new FetchedEntry(
+        Fetched withRemaining(long newRemaining) {
+            return new Fetched(
                     number, exchange, routingKey, header, payloadBytes, payload, isRedelivered, newRemaining);
         }
 
@@ -80,7 +80,7 @@ final class MessageFetcher implements Subscriber {
      * Fetches messages until the count is reached, the queue is empty, or the budget is exhausted. The stage fails if
      * not even the first message fits.
      */
-    CompletionStage<List<FetchedEntry>> fetch(int count, Settlement settlement) {
+    CompletionStage<List<Fetched>> fetch(int count, Settlement settlement) {
         SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
         queue.subscribe(this, options)
                 .whenComplete((subscription, failure) -> executor.execute(() -> {
@@ -93,14 +93,14 @@ final class MessageFetcher implements Subscriber {
         return result;
     }
 
-    private void fetchNext(Subscription subscription, int remainingCount, Settlement settlement) {
-        if (remainingCount == 0) {
+    private void fetchNext(Subscription subscription, int count, Settlement settlement) {
+        if (count == 0) {
             finish(subscription, settlement);
             return;
         }
         queue.get(subscription)
                 .whenComplete((remaining, failure) -> executor.execute(() -> {
-                    FetchedEntry message = lastDelivered;
+                    Fetched message = lastDelivered;
                     lastDelivered = null;
                     if (failure != null) {
                         subscription.close();
@@ -112,7 +112,7 @@ final class MessageFetcher implements Subscriber {
                         finishOverBudget(subscription, settlement);
                     } else {
                         fetched.add(message.withRemaining(remaining));
-                        fetchNext(subscription, remainingCount - 1, settlement);
+                        fetchNext(subscription, count - 1, settlement);
                     }
                 }));
     }
@@ -150,7 +150,7 @@ final class MessageFetcher implements Subscriber {
     public void deliver(long number, Message message, boolean isRedelivered) {
         traceListener.accept(message, isRedelivered);
         byte[] body = message.body();
-        lastDelivered = new FetchedEntry(
+        lastDelivered = new Fetched(
                 number,
                 message.exchange(),
                 message.routingKey(),

@@ -86,8 +86,8 @@ public final class MessageResource {
         byte[] bytes = decodePayload(payload, body.path("payload_encoding").asString("string"));
         Message message = new Message(exchange.value(), routingKey, header, bytes, JsonProperties.isPersistent(header));
         VirtualHost vhost = resources.vhost(exchange.vhost());
-        return HandlerResponse.ok(
-                publish(vhost, vhost.publishPath(PublishSource.HTTP, permissions, () -> tap(request)), message));
+        return HandlerResponse.ok(publish(
+                vhost, vhost.publishPath(PublishSource.HTTP, permissions, () -> traceContext(request)), message));
     }
 
     private static byte[] decodePayload(String payload, String encoding) {
@@ -106,21 +106,21 @@ public final class MessageResource {
         refuseIfBlocked(path);
         ConfirmAggregator confirms =
                 resources.context().vhosts().newPublisher(resources.context().executor(), false);
-        int refusedCount = Await.result(confirms.publishAndClose(path, List.of(routed), false));
-        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refusedCount == 0);
+        int refused = Await.result(confirms.publishAndClose(path, List.of(routed), false));
+        return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
     }
 
     /**
      * Rejects the request if publishers are blocked. Waiting for the alarm to clear would tie up a thread and the body.
      */
     static void refuseIfBlocked(PublishPath path) {
-        String blockReason = path.blockedReason();
-        if (blockReason != null) {
-            throw ControlApiException.unavailable("publishers are blocked: " + blockReason);
+        String reason = path.blockedReason();
+        if (reason != null) {
+            throw ControlApiException.unavailable("publishers are blocked: " + reason);
         }
     }
 
-    private static Firehose.TraceContext tap(ControlRequest request) {
+    private static Firehose.TraceContext traceContext(ControlRequest request) {
         return new Firehose.TraceContext("HTTP API", 0, request.author());
     }
 
@@ -156,30 +156,30 @@ public final class MessageResource {
     private HandlerResponse fetch(ControlRequest request) {
         QueueName queue = QueueResource.name(request);
         resources.permissions(request).checkReadQueue(queue);
-        FetchRequest fetchRequest = request.json(FetchRequest.class);
-        if (fetchRequest.count() < 0 || fetchRequest.count() > MAX_COUNT) {
+        FetchRequest options = request.json(FetchRequest.class);
+        if (options.count() < 0 || options.count() > MAX_COUNT) {
             throw ControlApiException.badRequest("count must be from 0 to " + MAX_COUNT);
         }
         QueueHandle handle = Await.result(resources
                 .vhost(queue.vhost())
                 .openQueue(queue.value(), NO_OWNER)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toApiError(queue, failure))));
-        Integer truncate = fetchRequest.truncate();
-        MessageFetcher fetch = new MessageFetcher(
+        Integer truncate = options.truncate();
+        MessageFetcher fetcher = new MessageFetcher(
                 resources.context().executor(),
                 handle,
                 truncate == null ? MAX_RESPONSE_BYTES : Math.min(MAX_RESPONSE_BYTES, Math.max(0, truncate)),
                 new SizeAndTimeBudget(request.memory(), clock));
         Firehose firehose = resources.vhost(queue.vhost()).firehose();
         if (firehose.isEnabled()) {
-            Firehose.TraceContext traceContext = tap(request);
-            fetch.setTraceListener((message, isRedelivered) ->
-                    firehose.traceDelivery(traceContext, message, queue.value(), isRedelivered));
+            Firehose.TraceContext trace = traceContext(request);
+            fetcher.setTraceListener(
+                    (message, isRedelivered) -> firehose.traceDelivery(trace, message, queue.value(), isRedelivered));
         }
-        List<MessageFetcher.FetchedEntry> fetched =
-                Await.result(fetch.fetch(fetchRequest.count(), settlement(String.valueOf(fetchRequest.ackMode()))));
+        List<MessageFetcher.Fetched> fetched =
+                Await.result(fetcher.fetch(options.count(), settlement(String.valueOf(options.ackMode()))));
         return HandlerResponse.ok(
-                fetched.stream().map(entry -> view(entry, fetchRequest)).toList());
+                fetched.stream().map(entry -> view(entry, options)).toList());
     }
 
     /**
@@ -226,11 +226,11 @@ public final class MessageResource {
         };
     }
 
-    private static FetchedMessage view(MessageFetcher.FetchedEntry fetched, FetchRequest fetchRequest) {
+    private static FetchedMessage view(MessageFetcher.Fetched fetched, FetchRequest options) {
         byte[] payload = fetched.payload();
-        String text = fetchRequest.encoding().equals("auto") ? new String(payload, StandardCharsets.UTF_8) : "";
+        String text = options.encoding().equals("auto") ? new String(payload, StandardCharsets.UTF_8) : "";
         boolean isText =
-                fetchRequest.encoding().equals("auto") && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), payload);
+                options.encoding().equals("auto") && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), payload);
         Map<String, Object> properties = JsonProperties.toMap(fetched.header());
         return new FetchedMessage(
                 fetched.payloadBytes(),
@@ -254,21 +254,21 @@ public final class MessageResource {
         permissions.checkPublish(new ExchangeName(name, "")).check(ALIVENESS_QUEUE);
         permissions.checkReadQueue(queue);
         VirtualHost vhost = resources.vhost(name);
-        PublishPath path = vhost.publishPath(PublishSource.HTTP, permissions, () -> tap(request));
-        String blockReason = path.blockedReason();
-        if (blockReason != null) {
+        PublishPath path = vhost.publishPath(PublishSource.HTTP, permissions, () -> traceContext(request));
+        String reason = path.blockedReason();
+        if (reason != null) {
             return new HandlerResponse(
-                    503, Map.of("status", "failed", "reason", "publishers are blocked: " + blockReason), Map.of());
+                    503, Map.of("status", "failed", "reason", "publishers are blocked: " + reason), Map.of());
         }
         Await.result(vhost.declareQueue(
                 new QueueDeclaration(ALIVENESS_QUEUE, false, false, false, false, Map.of()), NO_OWNER));
         byte[] body = "test_message".getBytes(StandardCharsets.UTF_8);
-        PublishAnswer publishResult =
+        PublishAnswer result =
                 publish(vhost, path, new Message("", ALIVENESS_QUEUE, JsonProperties.none(), body, false));
         QueueHandle handle = Await.result(vhost.openQueue(ALIVENESS_QUEUE, NO_OWNER));
-        List<MessageFetcher.FetchedEntry> fetched = Await.result(
+        List<MessageFetcher.Fetched> fetched = Await.result(
                 new MessageFetcher(resources.context().executor(), handle, 0, bytes -> true).fetch(1, Settlement.ACK));
-        boolean isAlive = Boolean.TRUE.equals(publishResult.isConfirmed()) && !fetched.isEmpty();
+        boolean isAlive = Boolean.TRUE.equals(result.isConfirmed()) && !fetched.isEmpty();
         return isAlive
                 ? HandlerResponse.ok(Map.of("status", "ok"))
                 : new HandlerResponse(

@@ -59,29 +59,29 @@ public final class MoveResource {
                 .add(
                         "GET",
                         "node/moves/{vhost}/{queue}",
-                        request -> HandlerResponse.ok(
-                                resources.context().moves().movesFrom(requireReadableQueue(request))))
+                        request ->
+                                HandlerResponse.ok(resources.context().moves().movesFrom(readableQueue(request))))
                 .add("DELETE", "node/moves/{vhost}/{queue}", this::cancelLocally);
     }
 
-    private QueueName requireReadableQueue(ControlRequest request) {
+    private QueueName readableQueue(ControlRequest request) {
         QueueName name = QueueResource.name(request);
         resources.permissions(request).checkReadQueue(name);
         return name;
     }
 
     private HandlerResponse start(ControlRequest request) {
-        QueueName name = requireReadableQueue(request);
+        QueueName name = readableQueue(request);
         String action = request.json().path("action").asString("");
         if (!ACTIONS.contains(action)) {
             throw ControlApiException.badRequest(Values.invalid("action", action, "one of " + ACTIONS));
         }
-        MoveRequest moveRequest = request.json(MoveRequest.class);
+        MoveRequest spec = request.json(MoveRequest.class);
         Login author = author(request);
-        checkPermissions(resources.permissionsOf(author), name, moveRequest);
+        checkPermissions(resources.permissionsOf(author), name, spec);
         RequestForwarder forwarder = new RequestForwarder(resources.cluster());
         QueuePlacement queue = forwarder.requireQueue(name);
-        String error = validate(moveRequest, name, forwarder.image());
+        String error = validate(spec, name, forwarder.image());
         if (error != null) {
             throw ControlApiException.badRequest(error);
         }
@@ -91,29 +91,28 @@ public final class MoveResource {
                         : "?" + AUTHOR + "="
                                 + PercentEncoding.encode(resources.tickets().encodeCaller(author)));
         return forwarder.handleOrForward(
-                forwarder.requireLeader(queue), request, path, () -> startLocally(queue, moveRequest, author));
+                forwarder.requireLeader(queue), request, path, () -> startLocally(queue, spec, author));
     }
 
     /** Returns the requesting user. A forwarded request is sent as the operator, with the user in the query string. */
     private @Nullable Login author(ControlRequest request) {
-        String encodedAuthor = request.query().get(AUTHOR);
-        return request.login() != null || encodedAuthor == null
+        String encoded = request.query().get(AUTHOR);
+        return request.login() != null || encoded == null
                 ? request.login()
-                : resources.tickets().decodeCaller(encodedAuthor);
+                : resources.tickets().decodeCaller(encoded);
     }
 
-    private static void checkPermissions(PermissionChecker permissions, QueueName source, MoveRequest moveRequest) {
+    private static void checkPermissions(PermissionChecker permissions, QueueName source, MoveRequest spec) {
         permissions.checkReadQueue(source);
         // Dead-lettering needs no write permission, because any reader can cause it by rejecting messages.
-        if (moveRequest.destination() != null || !moveRequest.action().equals(MoveRequest.DEAD_LETTER)) {
+        if (spec.destination() != null || !spec.action().equals(MoveRequest.DEAD_LETTER)) {
             permissions.checkPublish(new ExchangeName(source.vhost(), ""));
         }
     }
 
-    private static @Nullable String permissionError(
-            PermissionChecker permissions, QueueName source, MoveRequest moveRequest) {
+    private static @Nullable String accessError(PermissionChecker permissions, QueueName source, MoveRequest spec) {
         try {
-            checkPermissions(permissions, source, moveRequest);
+            checkPermissions(permissions, source, spec);
             return null;
         } catch (AccessRefusedException e) {
             return e.getMessage();
@@ -122,18 +121,18 @@ public final class MoveResource {
         }
     }
 
-    private static @Nullable String validate(MoveRequest moveRequest, QueueName source, ClusterImage image) {
-        Integer count = moveRequest.count();
-        String destination = moveRequest.destination();
+    private static @Nullable String validate(MoveRequest spec, QueueName source, ClusterImage image) {
+        Integer count = spec.count();
+        String destination = spec.destination();
         if (count != null && count < 1) {
             return "the count must be 1 or more. Leave it out to move all ready messages";
         }
-        if (moveRequest.action().equals(MoveRequest.REQUEUE)) {
+        if (spec.action().equals(MoveRequest.REQUEUE)) {
             return destination == null
                     ? null
                     : "requeue takes no destination, because each dead letter names its queue";
         }
-        if (destination == null && moveRequest.action().equals(MoveRequest.MOVE)) {
+        if (destination == null && spec.action().equals(MoveRequest.MOVE)) {
             return "a destination queue is required";
         }
         if (destination == null) {
@@ -161,7 +160,7 @@ public final class MoveResource {
         return QueueSettings.of(queue.arguments(), policy.definition()).hasDeadLetterExchange();
     }
 
-    private HandlerResponse startLocally(QueuePlacement queue, MoveRequest moveRequest, @Nullable Login author) {
+    private HandlerResponse startLocally(QueuePlacement queue, MoveRequest spec, @Nullable Login author) {
         ControlContext context = resources.context();
         PermissionChecker permissions = author == null
                 ? resources.permissionsOf(null)
@@ -172,13 +171,7 @@ public final class MoveResource {
         SerialExecutor loop = Objects.requireNonNullElse(context.replicas().eventLoop(queue), context.executor());
         try {
             MoveView move = context.moves()
-                    .start(
-                            vhost,
-                            source,
-                            moveRequest,
-                            ready,
-                            loop,
-                            () -> permissionError(permissions, queue.queue(), moveRequest));
+                    .start(vhost, source, spec, ready, loop, () -> accessError(permissions, queue.queue(), spec));
             return new HandlerResponse(201, move, Map.of());
         } catch (BrokerException e) {
             throw ControlApiException.badRequest(String.valueOf(e.getMessage()));
@@ -187,10 +180,10 @@ public final class MoveResource {
 
     /** Lists the queue's moves, newest first. Queries every node, because a move does not follow the leader. */
     private List<MoveView> listMoves(ControlRequest request, RequestForwarder forwarder) {
-        QueueName name = forwarder.requireQueue(requireReadableQueue(request)).queue();
+        QueueName name = forwarder.requireQueue(readableQueue(request)).queue();
         List<MoveView> moves = resources
                 .cluster()
-                .collectFromAllNodes(resources.context().moves().movesFrom(name), localPath(request), MoveView.class);
+                .collectAll(resources.context().moves().movesFrom(name), localPath(request), MoveView.class);
         moves.sort(Comparator.comparingLong(MoveView::startedAtMillis).reversed());
         return moves;
     }
@@ -207,7 +200,7 @@ public final class MoveResource {
     }
 
     private HandlerResponse cancelLocally(ControlRequest request) {
-        resources.context().moves().cancel(requireReadableQueue(request));
+        resources.context().moves().cancel(readableQueue(request));
         return HandlerResponse.noContent();
     }
 

@@ -62,31 +62,26 @@ public final class OverviewResource {
         ClusterImage image = cluster.image();
         DefinitionsImage definitions = image.definitions();
         PermissionChecker permissions = resources.clusterPermissions(request);
-        boolean isStatsDisabled = request.flag("disable_stats");
-        Selection clusterSelection = Selection.ALL.withSamples(request);
+        boolean skipStats = request.flag("disable_stats");
+        Selection base = Selection.ALL.withSamples(request);
         if (request.login() == null
                 || permissions.tags().contains(UserDefinition.MONITORING)
                 || permissions.tags().contains(UserDefinition.ADMINISTRATOR)) {
-            List<NodeReport> reports = isStatsDisabled
+            List<NodeReport> reports = skipStats
                     ? List.of()
-                    : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), clusterSelection);
+                    : cluster.reports(ClusterView.recentIfAllowed(request, Part.TOTALS, Part.NODE), base);
             return HandlerResponse.ok(
-                    overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, isStatsDisabled));
+                    overview(image, definitions.vhosts().keySet(), Totals.sum(reports), reports, skipStats));
         }
-        List<VhostName> userVhosts =
+        List<VhostName> vhosts =
                 permissions.accessibleVhosts(definitions.vhosts().keySet());
         Set<Part> parts = ClusterView.recentIfAllowed(
                 request, Part.QUEUES, Part.BY_VHOST, Part.CONNECTIONS, Part.CHANNELS, Part.NODE);
-        List<NodeReport> reports = isStatsDisabled
-                ? List.of()
-                : cluster.reports(parts, selectVhosts(clusterSelection, userVhosts, image, request));
-        Set<String> names = userVhosts.stream().map(VhostName::value).collect(Collectors.toSet());
+        List<NodeReport> reports =
+                skipStats ? List.of() : cluster.reports(parts, selectVhosts(base, vhosts, image, request));
+        Set<String> names = vhosts.stream().map(VhostName::value).collect(Collectors.toSet());
         return HandlerResponse.ok(overview(
-                image,
-                userVhosts,
-                Totals.visibleTo(request.author(), names::contains, reports),
-                reports,
-                isStatsDisabled));
+                image, vhosts, Totals.visibleTo(request.author(), names::contains, reports), reports, skipStats));
     }
 
     /**
@@ -94,12 +89,12 @@ public final class OverviewResource {
      * periodic refresh if there are too many queues.
      */
     private static Selection selectVhosts(
-            Selection clusterSelection, List<VhostName> userVhosts, ClusterImage image, ControlRequest request) {
-        if (clusterSelection.windows().isEmpty()) {
-            return clusterSelection;
+            Selection base, List<VhostName> vhosts, ClusterImage image, ControlRequest request) {
+        if (base.windows().isEmpty()) {
+            return base;
         }
-        VhostName singleVhost = userVhosts.size() == 1 ? userVhosts.get(0) : null;
-        Selection selection = new Selection(singleVhost, null, clusterSelection.windows());
+        VhostName singleVhost = vhosts.size() == 1 ? vhosts.get(0) : null;
+        Selection selection = new Selection(singleVhost, null, base.windows());
         int queueCount = singleVhost == null
                 ? image.placements().size()
                 : image.placements(singleVhost).size();
@@ -111,7 +106,7 @@ public final class OverviewResource {
             Collection<VhostName> vhosts,
             NodeTotals totals,
             List<NodeReport> reports,
-            boolean isStatsDisabled) {
+            boolean skipStats) {
         ClusterView cluster = resources.cluster();
         ControlContext context = cluster.context();
         return new OverviewView(
@@ -150,7 +145,7 @@ public final class OverviewResource {
                         totals.consumers()),
                 0,
                 context.store().localNode().value(),
-                isStatsDisabled ? List.of() : listeners(cluster),
+                skipStats ? List.of() : listeners(cluster),
                 List.of());
     }
 
@@ -178,8 +173,7 @@ public final class OverviewResource {
 
     /** Returns the listeners of all nodes that respond. */
     public static List<ListenerView> listeners(ClusterView cluster) {
-        return cluster.collectFromAllNodes(
-                cluster.context().listeners().openListeners(), "/node/listeners", ListenerView.class);
+        return cluster.collectAll(cluster.context().listeners().openListeners(), "/node/listeners", ListenerView.class);
     }
 
     private List<NodeView> nodes(ControlRequest request) {

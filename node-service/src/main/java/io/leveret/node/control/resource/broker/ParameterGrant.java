@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParameterGrant {
     private static final Glob SERVER_NAMED_QUEUES = new Glob(List.of("amq.gen-", ""));
-    private static final String SAMPLE_SERVER_NAMED_QUEUE = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
+    private static final String SAMPLE_GENERATED_NAME = "amq.gen-AAAAAAAAAAAAAAAAAAAAAA";
     /** Access to this routing key is taken as access to all keys. */
     private static final String ALL_KEYS = "#";
     /** Limit per kind of name, because each name costs several backend requests. */
@@ -73,9 +73,9 @@ final class ParameterGrant {
      */
     private void collectNames(String key, Object value) {
         if (value instanceof Map<?, ?> map) {
-            map.forEach((field, each) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(each, 0)));
+            map.forEach((field, child) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(child, 0)));
         } else if (value instanceof List<?> list) {
-            list.forEach(each -> collectNames(key, Objects.requireNonNullElse(each, 0)));
+            list.forEach(child -> collectNames(key, Objects.requireNonNullElse(child, 0)));
         } else if (value instanceof String name && ShortString.fits(name)) {
             hasServerNamedQueue |= SERVER_NAMED_QUEUES.matches(name);
             Map.of("queue", queues, "exchange", exchanges, "exchange-key", keys).forEach((suffix, names) -> {
@@ -96,34 +96,33 @@ final class ParameterGrant {
         }
         for (Permission permission : Permission.values()) {
             if (!hasServerNamedQueue) {
-                addIfAllowed(
-                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, SAMPLE_SERVER_NAMED_QUEUE, permission),
+                tryGrant(
+                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, SAMPLE_GENERATED_NAME, permission),
                         SERVER_NAMED_QUEUES,
                         null);
             }
-            for (String each : queues) {
-                addIfAllowed(
-                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, each, permission),
-                        Glob.literal(each),
+            for (String name : queues) {
+                tryGrant(
+                        AccessCheck.resource(AccessCheck.Kind.QUEUE, vhost, name, permission),
+                        Glob.literal(name),
                         null);
             }
-            exchanges.forEach(each -> addExchange(vhost, each, permission));
+            exchanges.forEach(name -> addExchange(vhost, name, permission));
         }
     }
 
     private void addExchange(VhostName vhost, String exchange, Permission permission) {
         AccessCheck check = AccessCheck.resource(AccessCheck.Kind.EXCHANGE, vhost, exchange, permission);
         Glob name = Glob.literal(check.name());
-        if (addIfAllowed(check, name, null)
+        if (tryGrant(check, name, null)
                 && permission != Permission.CONFIGURE
                 && !exchange.isEmpty()
-                && !addIfAllowed(AccessCheck.topic(vhost, exchange, permission, ALL_KEYS), name, Glob.ANY)) {
-            keys.forEach(
-                    key -> addIfAllowed(AccessCheck.topic(vhost, exchange, permission, key), name, Glob.literal(key)));
+                && !tryGrant(AccessCheck.topic(vhost, exchange, permission, ALL_KEYS), name, Glob.ANY)) {
+            keys.forEach(key -> tryGrant(AccessCheck.topic(vhost, exchange, permission, key), name, Glob.literal(key)));
         }
     }
 
-    private boolean addIfAllowed(AccessCheck check, Glob name, @Nullable Glob key) {
+    private boolean tryGrant(AccessCheck check, Glob name, @Nullable Glob key) {
         if (!permissions.allows(check)) {
             return false;
         }

@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParameterPermissions {
     /** The cluster name's own route requires an administrator, and tools identify clusters by the id. */
-    private static final Set<String> ADMIN_ONLY_GLOBALS =
+    private static final Set<String> ADMIN_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
     private final BridgePermissions bridgePermissions;
-    private final PermissionChecker userPermissions;
+    private final PermissionChecker caller;
 
-    /** @param userPermissions the permissions of the calling user */
-    ParameterPermissions(Permissions permissions, PermissionChecker userPermissions) {
+    /** @param caller the permissions of the calling user */
+    ParameterPermissions(Permissions permissions, PermissionChecker caller) {
         this.bridgePermissions = new BridgePermissions(permissions);
-        this.userPermissions = userPermissions;
+        this.caller = caller;
     }
 
     void checkGlobal(String name) {
-        if (ADMIN_ONLY_GLOBALS.contains(name)) {
-            userPermissions.checkAdministrator("global parameter '" + name + "'");
+        if (ADMIN_GLOBALS.contains(name)) {
+            caller.checkAdministrator("global parameter '" + name + "'");
         }
     }
 
     /** Checks that the user may set, replace or delete this parameter. */
     void checkChange(@Nullable ParameterDefinition parameter) {
         if (parameter != null && ParameterDefinition.isForAdministrators(parameter.component(), parameter.value())) {
-            userPermissions.checkAdministrator(parameter.component() + " '" + parameter.name() + "'");
+            caller.checkAdministrator(parameter.component() + " '" + parameter.name() + "'");
         }
     }
 
@@ -99,7 +99,7 @@ final class ParameterPermissions {
         }
         try {
             if (parameter.component().equals(UpstreamReader.UPSTREAM)) {
-                UpstreamReader.localVhosts(parameter).forEach(userPermissions::checkVhostAccess);
+                UpstreamReader.localVhosts(parameter).forEach(caller::checkVhostAccess);
             }
             return null;
         } catch (AccessRefusedException e) {

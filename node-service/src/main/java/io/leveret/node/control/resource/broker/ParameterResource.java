@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 public final class ParameterResource {
     public static final Set<String> COMPONENTS =
             Set.of(ShovelReader.COMPONENT, UpstreamReader.UPSTREAM, UpstreamReader.SET, "vhost-limits");
-    private static final String DEFAULT_CLUSTER_NAME = "leveret";
+    private static final String DEFAULT_NAME = "leveret";
 
     private final ResourceContext resources;
     private final ShovelList shovels;
@@ -44,7 +44,7 @@ public final class ParameterResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add("GET", "parameters", request -> HandlerResponse.ok(listParameters(image(), parameter -> true)))
+        routes.add("GET", "parameters", request -> HandlerResponse.ok(list(image(), parameter -> true)))
                 .add("GET", "parameters/{component}", this::listByComponent)
                 .add("GET", "parameters/{component}/{vhost}", this::listInVhost)
                 .add("GET", "parameters/{component}/{vhost}/{name}", this::get)
@@ -63,11 +63,10 @@ public final class ParameterResource {
     }
 
     static String clusterName(DefinitionsImage image) {
-        return String.valueOf(
-                image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
+        return String.valueOf(image.globalParameters().getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_NAME));
     }
 
-    static List<ParameterView> listParameters(DefinitionsImage image, Predicate<ParameterDefinition> filter) {
+    static List<ParameterView> list(DefinitionsImage image, Predicate<ParameterDefinition> filter) {
         return image.vhosts().keySet().stream()
                 .flatMap(vhost -> image.parameters(vhost).stream())
                 .filter(filter)
@@ -82,7 +81,7 @@ public final class ParameterResource {
                 .toList();
     }
 
-    private String requireWritableGlobal(ControlRequest request) {
+    private String writableGlobal(ControlRequest request) {
         String name = request.pathParam("name");
         if (ReservedNames.isReservedGlobal(name)) {
             throw ControlApiException.notFound();
@@ -92,26 +91,25 @@ public final class ParameterResource {
     }
 
     private HandlerResponse listByComponent(ControlRequest request) {
-        return HandlerResponse.ok(
-                listParameters(image(), parameter -> parameter.component().equals(request.pathParam("component"))));
+        return HandlerResponse.ok(list(image(), param -> param.component().equals(request.pathParam("component"))));
     }
 
     private HandlerResponse listInVhost(ControlRequest request) {
         VhostName vhost = request.vhost();
         DefinitionsImage image = resources.requireVhost(vhost).definitions();
-        return HandlerResponse.ok(listParameters(
+        return HandlerResponse.ok(list(
                 image,
-                parameter -> parameter.component().equals(request.pathParam("component"))
-                        && parameter.vhost().equals(vhost)));
+                param -> param.component().equals(request.pathParam("component"))
+                        && param.vhost().equals(vhost)));
     }
 
     private HandlerResponse get(ControlRequest request) {
-        ParameterDefinition parameter = findExisting(request);
-        if (parameter == null) {
+        ParameterDefinition param = findExisting(request);
+        if (param == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.ok(new ParameterView(
-                parameter.value(), parameter.vhost().value(), parameter.component(), parameter.name(), null));
+        return HandlerResponse.ok(
+                new ParameterView(param.value(), param.vhost().value(), param.component(), param.name(), null));
     }
 
     private HandlerResponse put(ControlRequest request) {
@@ -122,7 +120,7 @@ public final class ParameterResource {
         }
         refuseIfStatic(vhost, request.pathParam("component"), request.pathParam("name"));
         ParameterDefinition validated =
-                parseDefinition(vhost, request.pathParam("component"), request.pathParam("name"), value, null);
+                parse(vhost, request.pathParam("component"), request.pathParam("name"), value, null);
         ParameterDefinition requested =
                 validated.by(resources.creator(request, user -> ParameterGrant.scopes(validated, user)));
         return resources.submitAndRespond(
@@ -151,7 +149,7 @@ public final class ParameterResource {
      *
      * @param creator null for the operator
      */
-    public static ParameterDefinition parseDefinition(
+    public static ParameterDefinition parse(
             VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {
             throw ControlApiException.badRequest("Validation failed\n\ncomponent " + component + " not found\n");
@@ -207,12 +205,11 @@ public final class ParameterResource {
         return resources.submitAndRespond(
                 request,
                 new DefinitionChange.PutGlobalParameter(
-                        requireWritableGlobal(request), Objects.requireNonNullElse(value, "")));
+                        writableGlobal(request), Objects.requireNonNullElse(value, "")));
     }
 
     private HandlerResponse deleteGlobal(ControlRequest request) {
-        return resources.submitAndRespond(
-                request, new DefinitionChange.DeleteGlobalParameter(requireWritableGlobal(request)));
+        return resources.submitAndRespond(request, new DefinitionChange.DeleteGlobalParameter(writableGlobal(request)));
     }
 
     private HandlerResponse putClusterName(ControlRequest request) {

@@ -118,26 +118,26 @@ final class PolicyEffects {
     }
 
     /** @param knownSize the queue's size; null if the leader did not respond, in which case the worst is assumed */
-    private void add(Change queueChange, @Nullable QueueSize knownSize) {
+    private void add(Change change, @Nullable QueueSize knownSize) {
         QueueSize size = knownSize == null ? new QueueSize(Long.MAX_VALUE, Long.MAX_VALUE) : knownSize;
         PolicyImpact impact = PolicyImpact.of(
-                queueChange.current().definition(),
-                queueChange.current().policy(),
-                queueChange.next().policy());
+                change.current().definition(),
+                change.current().policy(),
+                change.next().policy());
         limitedQueues += impact.mayDropMessages(size.messages(), size.bytes()) || impact.switchesToDropHead() ? 1 : 0;
         expiringQueues += impact.expiresSooner() ? 1 : 0;
         weakenedQueues += impact.weakensMirroring() ? 1 : 0;
         deadLettersLost += impact.losesDeadLetters() ? 1 : 0;
 
-        PolicyForecast forecast = PolicyForecast.of(queueChange.current(), queueChange.next(), size.messages() == 0);
+        PolicyForecast forecast = PolicyForecast.of(change.current(), change.next(), size.messages() == 0);
         blockedQueues += forecast.startsNacking() ? 1 : 0;
         unsynchronisedQueues += forecast.staysUnsynchronised() ? 1 : 0;
         unmirroredQueues += forecast.lacksMirror() ? 1 : 0;
         bytesToCopy += knownSize == null ? 0 : forecast.autoSyncCount() * knownSize.bytes();
         addMoves(
-                queueChange.current().placement(),
+                change.current().placement(),
                 forecast.target(),
-                queueChange.next().policy().policy());
+                change.next().policy().policy());
     }
 
     private static boolean hasAlternate(ExchangeDefinition exchange, PolicyMatcher policies) {

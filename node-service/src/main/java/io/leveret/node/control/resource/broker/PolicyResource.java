@@ -44,23 +44,23 @@ public final class PolicyResource {
     private void addPolicyRoutes(
             Routes routes,
             String path,
-            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> policyLookup,
+            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> lookup,
             boolean isOperator) {
         routes.add("GET", path, request -> {
                     DefinitionsImage image = resources.cluster().image().definitions();
                     return HandlerResponse.ok(image.vhosts().keySet().stream()
-                            .flatMap(vhost -> policyLookup.apply(image, vhost).values().stream())
+                            .flatMap(vhost -> lookup.apply(image, vhost).values().stream())
                             .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
                 .add("GET", path + "/{vhost}", request -> {
                     DefinitionsImage image =
                             resources.requireVhost(request.vhost()).definitions();
-                    return HandlerResponse.ok(policyLookup.apply(image, request.vhost()).values().stream()
+                    return HandlerResponse.ok(lookup.apply(image, request.vhost()).values().stream()
                             .map(policy -> viewWithDiagnostics(policy, image))
                             .toList());
                 })
-                .add("GET", path + "/{vhost}/{policy}", request -> get(request, policyLookup))
+                .add("GET", path + "/{vhost}/{policy}", request -> get(request, lookup))
                 .add("PUT", path + "/{vhost}/{policy}", request -> put(request, isOperator))
                 .add(
                         "DELETE",
@@ -92,9 +92,9 @@ public final class PolicyResource {
 
     private HandlerResponse get(
             ControlRequest request,
-            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> policyLookup) {
+            BiFunction<DefinitionsImage, VhostName, ? extends Map<String, PolicyDefinition>> lookup) {
         DefinitionsImage image = resources.cluster().image().definitions();
-        PolicyDefinition policy = policyLookup.apply(image, request.vhost()).get(request.pathParam("policy"));
+        PolicyDefinition policy = lookup.apply(image, request.vhost()).get(request.pathParam("policy"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
@@ -106,7 +106,7 @@ public final class PolicyResource {
         if (resources.cluster().image().definitions().vhost(vhost) == null) {
             throw ControlApiException.vhostNotFound();
         }
-        PolicyDefinition policy = parseDefinition(vhost, request.pathParam("policy"), request.json(), isOperator);
+        PolicyDefinition policy = parse(vhost, request.pathParam("policy"), request.json(), isOperator);
         return resources.submitAndRespond(request, putChange(policy, isOperator));
     }
 
@@ -121,7 +121,7 @@ public final class PolicyResource {
     }
 
     /** Parses a policy from a request or definitions file, and rejects it if it is invalid. */
-    public static PolicyDefinition parseDefinition(VhostName vhost, String name, JsonNode body, boolean isOperator) {
+    public static PolicyDefinition parse(VhostName vhost, String name, JsonNode body, boolean isOperator) {
         if (!body.has("pattern")) {
             throw ControlApiException.badRequest("[{key_missing,pattern}]");
         }
@@ -189,8 +189,7 @@ public final class PolicyResource {
 
     private HandlerResponse preview(ControlRequest request, boolean isOperator) {
         VhostName vhost = new VhostName(request.requiredField("vhost").asString(""));
-        PolicyDefinition policy =
-                parseDefinition(vhost, request.requiredField("name").asString(""), request.json(), isOperator);
+        PolicyDefinition policy = parse(vhost, request.requiredField("name").asString(""), request.json(), isOperator);
         ClusterImage before = resources.cluster().image();
         if (before.definitions().vhost(vhost) == null) {
             throw ControlApiException.vhostNotFound();
@@ -204,7 +203,7 @@ public final class PolicyResource {
         VhostName vhost = request.vhost();
         ClusterImage before = resources.requireVhost(vhost);
         PolicyDefinition policy =
-                policiesOfKind(before.definitions(), vhost, isOperator).get(request.pathParam("policy"));
+                policies(before.definitions(), vhost, isOperator).get(request.pathParam("policy"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
@@ -217,8 +216,7 @@ public final class PolicyResource {
         return image.apply(image.index() + 1, new ClusterCommand.Define(change)).image();
     }
 
-    private static Map<String, PolicyDefinition> policiesOfKind(
-            DefinitionsImage image, VhostName vhost, boolean isOperator) {
+    private static Map<String, PolicyDefinition> policies(DefinitionsImage image, VhostName vhost, boolean isOperator) {
         return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
     }
 
@@ -226,7 +224,7 @@ public final class PolicyResource {
     private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
         VhostName vhost = policy.vhost();
         return new PolicyUsages(
-                        policiesOfKind(image, vhost, isOperator),
+                        policies(image, vhost, isOperator),
                         image.allQueues(vhost).values())
                 .usageOf(policy);
     }

@@ -62,10 +62,10 @@ public final class QueueListResource {
     private HandlerResponse groups() {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        List<NodeReport> faultReports = reports(cluster, new QueueNames(Map.of()));
+        List<NodeReport> nodeReports = reports(cluster, new QueueNames(Map.of()));
         return HandlerResponse.ok(QueueGroups.of(
                 image,
-                new QueueViews(cluster, image, faultReports),
+                new QueueViews(cluster, image, nodeReports),
                 SyncProgress.collect(cluster, image, Selection.ALL)));
     }
 
@@ -131,16 +131,15 @@ public final class QueueListResource {
     }
 
     private static QueueValues merge(List<QueueValues> nodeValues) {
-        Map<String, Map<String, Double>> valuesByVhost = new HashMap<>();
+        Map<String, Map<String, Double>> byVhost = new HashMap<>();
         Set<String> nodes = new HashSet<>();
         for (QueueValues node : nodeValues) {
             nodes.addAll(node.nodes());
             node.values()
-                    .forEach((vhost, values) -> valuesByVhost
-                            .computeIfAbsent(vhost, key -> new HashMap<>())
+                    .forEach((vhost, values) -> byVhost.computeIfAbsent(vhost, key -> new HashMap<>())
                             .putAll(values));
         }
-        return new QueueValues(valuesByVhost, nodes);
+        return new QueueValues(byVhost, nodes);
     }
 
     private static CompletableFuture<QueueValues> localValues(ClusterView cluster, QueueMeasure measure) {

@@ -77,7 +77,7 @@ public final class QueueResource {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
         List<QueueDefinition> queues = new ArrayList<>();
-        image.definitions().vhosts().keySet().forEach(vhost -> queues.addAll(queuesToList(request, image, vhost)));
+        image.definitions().vhosts().keySet().forEach(vhost -> queues.addAll(listedQueues(request, image, vhost)));
         return list(request, cluster, image, queues, Selection.ALL);
     }
 
@@ -85,14 +85,14 @@ public final class QueueResource {
         VhostName vhost = request.vhost();
         ClusterImage image = resources.requireVhost(vhost);
         return list(
-                request, resources.cluster(), image, queuesToList(request, image, vhost), new Selection(vhost, null));
+                request, resources.cluster(), image, listedQueues(request, image, vhost), new Selection(vhost, null));
     }
 
     /**
      * Returns the queues to list. Internal queues are listed separately, because scripts purge and delete whatever a
      * listing returns.
      */
-    private static Collection<QueueDefinition> queuesToList(
+    private static Collection<QueueDefinition> listedQueues(
             ControlRequest request, ClusterImage image, VhostName vhost) {
         DefinitionsImage definitions = image.definitions();
         return (request.flag("internal") ? definitions.internalQueues(vhost) : definitions.queues(vhost)).values();
@@ -147,15 +147,15 @@ public final class QueueResource {
         if (leader.equals(cluster.context().store().localNode())) {
             return Await.result(cluster.context().replicas().mirrorProgress(name));
         }
-        Map<NodeName, MirrorProgress> progressByNode = new HashMap<>();
+        Map<NodeName, MirrorProgress> byNode = new HashMap<>();
         JsonNode response = cluster.tryGet(
                 leader, PercentEncoding.path("node", "mirrors", name.vhost().value(), name.value()));
         if (response != null) {
             response.properties()
-                    .forEach(entry -> progressByNode.put(
+                    .forEach(entry -> byNode.put(
                             new NodeName(entry.getKey()), Json.convert(entry.getValue(), MirrorProgress.class)));
         }
-        return progressByNode;
+        return byNode;
     }
 
     private HandlerResponse laggingMirrors(ControlRequest request) {
@@ -178,11 +178,11 @@ public final class QueueResource {
         JsonNode body = request.json();
         Map<String, Object> arguments = Json.toMap(body.path("arguments"));
         AccessRefusedException refusalIfNew = resources.permissions(request).checkDeclareQueue(name, arguments);
-        HandlerResponse forwardedResponse = refusalIfNew == null
+        HandlerResponse forwarded = refusalIfNew == null
                 ? forwardDeclare(request, name, body.path("node").asString(""))
                 : null;
-        if (forwardedResponse != null) {
-            return forwardedResponse;
+        if (forwarded != null) {
+            return forwarded;
         }
         var vhost = resources.vhost(request, name.vhost());
         boolean exists = resources.store().image().queue(name) != null;
@@ -279,24 +279,24 @@ public final class QueueResource {
             throw ControlApiException.badRequest(
                     "quorum_queue_not_supported: a quorum queue needs all its replicas in sync");
         }
-        return handleAtLeader(request, "actions", leaders -> {
+        return atLeader(request, "actions", leaders -> {
             Await.result(action.equals(QueueAction.SYNC) ? leaders.synchronise(name) : leaders.cancelSync(name));
             return HandlerResponse.noContent();
         });
     }
 
     private HandlerResponse trace(ControlRequest request) {
-        return handleAtLeader(
+        return atLeader(
                 request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
     /**
      * Runs the handler if the queue's leader is local, and forwards the request to its node otherwise.
      *
-     * @param pathSuffix the last segment of the request path
+     * @param suffix the last segment of the request path
      */
-    private HandlerResponse handleAtLeader(
-            ControlRequest request, String pathSuffix, Function<LocalLeaders, HandlerResponse> localHandler) {
+    private HandlerResponse atLeader(
+            ControlRequest request, String suffix, Function<LocalLeaders, HandlerResponse> handler) {
         QueueName name = name(request);
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
@@ -312,9 +312,9 @@ public final class QueueResource {
             return cluster.forward(
                     leader,
                     request.method(),
-                    PercentEncoding.path("queues", name.vhost().value(), name.value(), pathSuffix),
+                    PercentEncoding.path("queues", name.vhost().value(), name.value(), suffix),
                     request.body());
         }
-        return localHandler.apply(cluster.context().replicas());
+        return handler.apply(cluster.context().replicas());
     }
 }

@@ -51,18 +51,18 @@ public final class SetAsideResource {
                 .addForOperator("POST", "node/set-aside/{id}/restore", this::restore);
     }
 
-    public static SetAsideView view(SetAsideQueue setAsideQueue) {
-        QueueDefinition queue = setAsideQueue.queue();
+    public static SetAsideView view(SetAsideQueue entry) {
+        QueueDefinition queue = entry.queue();
         return new SetAsideView(
-                setAsideQueue.id(),
+                entry.id(),
                 queue == null ? null : queue.name().vhost().value(),
                 queue == null ? null : queue.name().value(),
-                setAsideQueue.messages(),
-                setAsideQueue.bytes(),
-                Instant.ofEpochMilli(setAsideQueue.sinceMillis())
+                entry.messages(),
+                entry.bytes(),
+                Instant.ofEpochMilli(entry.sinceMillis())
                         .truncatedTo(ChronoUnit.SECONDS)
                         .toString(),
-                setAsideQueue.reason());
+                entry.reason());
     }
 
     private static List<SetAsideView> views(ResourceContext resources) {
@@ -83,7 +83,7 @@ public final class SetAsideResource {
         return resources.node().setAside();
     }
 
-    private SetAsideQueue requireSetAsideQueue(ControlRequest request) {
+    private SetAsideQueue requireEntry(ControlRequest request) {
         return runOnDisk(setAside()::list).stream()
                 .filter(queue -> queue.id().equals(request.pathParam("id")))
                 .findFirst()
@@ -91,15 +91,15 @@ public final class SetAsideResource {
     }
 
     private HandlerResponse discard(ControlRequest request) {
-        SetAsideQueue setAsideQueue = requireSetAsideQueue(request);
-        delete(setAsideQueue);
-        LOG.warn("discard_set_aside: deleted {}", setAsideQueue);
+        SetAsideQueue entry = requireEntry(request);
+        delete(entry);
+        LOG.warn("discard_set_aside: deleted {}", entry);
         return HandlerResponse.noContent();
     }
 
-    private void delete(SetAsideQueue setAsideQueue) {
+    private void delete(SetAsideQueue entry) {
         runOnDisk(() -> {
-            setAside().delete(setAsideQueue);
+            setAside().delete(entry);
             return true;
         });
     }
@@ -117,31 +117,29 @@ public final class SetAsideResource {
             @Nullable Boolean done) {}
 
     private HandlerResponse restore(ControlRequest request) {
-        SetAsideQueue setAsideQueue = requireSetAsideQueue(request);
+        SetAsideQueue source = requireEntry(request);
         RestoreStep step = request.json(RestoreStep.class);
-        QueuePlacement queue = resolveTarget(setAsideQueue, step, request.author());
-        SetAsideStore.Cursor requestedCursor = step.next();
-        SetAsideStore.Cursor cursor = requestedCursor != null
-                ? requestedCursor
-                : readFromDisk(
-                        request,
-                        () -> setAside().skip(setAsideQueue, sendToLeader(queue, setAsideQueue, 1, List.of())));
-        SetAsideStore.Page page = readFromDisk(request, () -> setAside().read(setAsideQueue, cursor));
+        QueuePlacement queue = resolveTarget(source, step, request.author());
+        SetAsideStore.Cursor requested = step.next();
+        SetAsideStore.Cursor cursor = requested != null
+                ? requested
+                : readFromDisk(request, () -> setAside().skip(source, sendToLeader(queue, source, 1, List.of())));
+        SetAsideStore.Page page = readFromDisk(request, () -> setAside().read(source, cursor));
         // The queue's restore count is reset when it is purged or deleted.
-        boolean isAccepted = sendToLeader(queue, setAsideQueue, cursor.messages() + 1, page.messages())
+        boolean isAccepted = sendToLeader(queue, source, cursor.messages() + 1, page.messages())
                 >= page.next().messages();
         boolean isDone = isAccepted && page.messages().isEmpty();
         if (isDone) {
-            delete(setAsideQueue);
-            LOG.info("restore_set_aside: restored {} to queue {}", setAsideQueue, queue.queue());
+            delete(source);
+            LOG.info("restore_set_aside: restored {} to queue {}", source, queue.queue());
         }
         return HandlerResponse.ok(new RestoreStep(
                 queue.queue().vhost().value(), queue.queue().value(), isAccepted ? page.next() : null, isDone));
     }
 
     /** Returns the target queue, redeclaring the original queue if it no longer exists. */
-    private QueuePlacement resolveTarget(SetAsideQueue setAsideQueue, RestoreStep step, String author) {
-        QueueDefinition original = setAsideQueue.queue();
+    private QueuePlacement resolveTarget(SetAsideQueue source, RestoreStep step, String author) {
+        QueueDefinition original = source.queue();
         String vhost = step.vhost();
         String queueName = step.name();
         QueueName name = vhost != null && queueName != null
@@ -189,15 +187,11 @@ public final class SetAsideResource {
 
     /** Sends messages to the leader, like a backup restore. Returns the total number restored so far. */
     private long sendToLeader(
-            QueuePlacement queue,
-            SetAsideQueue setAsideQueue,
-            long firstNumber,
-            List<SetAsideStore.StoredMessage> messages) {
-        long restoreId = UUID.nameUUIDFromBytes(
-                                (setAsideQueue.id() + setAsideQueue.sinceMillis()).getBytes(StandardCharsets.UTF_8))
+            QueuePlacement queue, SetAsideQueue source, long first, List<SetAsideStore.StoredMessage> messages) {
+        long restoreId = UUID.nameUUIDFromBytes((source.id() + source.sinceMillis()).getBytes(StandardCharsets.UTF_8))
                         .getLeastSignificantBits()
                 >>> 2;
-        QueueDefinition original = setAsideQueue.queue();
+        QueueDefinition original = source.queue();
         boolean isDelayed = original != null
                 && original.type().holdsUntilDue()
                 && original.name().equals(queue.queue());
@@ -217,7 +211,7 @@ public final class SetAsideResource {
                             Objects.requireNonNull(queue.leader()),
                             "POST",
                             path,
-                            Json.toBytes(new BackupResource.RestoreRequest(restoreId, firstNumber, parts)));
+                            Json.toBytes(new BackupResource.RestoreRequest(restoreId, first, parts)));
             JsonNode body = response.body() instanceof JsonNode json ? json : Json.parse(new byte[0]);
             if (!body.has("restored")) {
                 throw ControlApiException.unavailable("queue " + queue.queue() + " did not accept the messages: "
@@ -239,7 +233,7 @@ public final class SetAsideResource {
         try {
             return runOnDisk(operation);
         } catch (ControlApiException e) {
-            requireSetAsideQueue(request);
+            requireEntry(request);
             throw e;
         }
     }

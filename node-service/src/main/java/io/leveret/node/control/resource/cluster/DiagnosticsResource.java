@@ -118,18 +118,18 @@ public final class DiagnosticsResource {
     private static HandlerResponse interfaces() {
         Map<String, Map<String, Object>> byName = new TreeMap<>();
         try {
-            for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+            for (NetworkInterface nic : NetworkInterface.networkInterfaces().toList()) {
                 Map<String, Object> details = new LinkedHashMap<>();
-                byte[] macAddress = each.getHardwareAddress();
+                byte[] macAddress = nic.getHardwareAddress();
                 if (macAddress != null) {
                     details.put("hwaddr", HexFormat.ofDelimiter(":").formatHex(macAddress));
                 }
                 details.put(
                         "addr",
-                        each.inetAddresses().map(InetAddress::getHostAddress).toList());
-                details.put("mtu", each.getMTU());
-                details.put("flags", each.isUp() ? "up" : "down");
-                byName.put(each.getName(), details);
+                        nic.inetAddresses().map(InetAddress::getHostAddress).toList());
+                details.put("mtu", nic.getMTU());
+                details.put("flags", nic.isUp() ? "up" : "down");
+                byName.put(nic.getName(), details);
             }
         } catch (SocketException e) {
             throw ControlApiException.unavailable("the network interfaces cannot be listed: " + e.getMessage());

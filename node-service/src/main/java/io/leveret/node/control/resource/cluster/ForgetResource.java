@@ -41,11 +41,11 @@ public final class ForgetResource {
                 .add(
                         "GET",
                         "node/process/members/{node}/only-copies",
-                        request -> NodeResource.withErrorMapping(() -> toResponse(storedAtRiskQueues(request))))
+                        request -> NodeResource.mapErrors(() -> toResponse(storedAtRisk(request))))
                 .add(
                         "DELETE",
                         "node/process/members/{node}",
-                        request -> NodeResource.withErrorMapping(() -> forgetOffline(request)));
+                        request -> NodeResource.mapErrors(() -> forgetOffline(request)));
     }
 
     private static NodeName nodeName(ControlRequest request) {
@@ -66,11 +66,9 @@ public final class ForgetResource {
         if (image.isLive(node)) {
             throw ControlApiException.badRequest("the node is running");
         }
-        List<AtRiskQueue> atRiskQueues = AtRiskQueue.of(image, node);
+        List<AtRiskQueue> atRisk = AtRiskQueue.of(image, node);
         rejectIfDataLoss(
-                node,
-                atRiskQueues.stream().filter(acceptedLosses(request).negate()).toList(),
-                "--force");
+                node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
         MetadataStore store = resources.requireWritable().store();
         if (image.node(node) == null) {
             // The node has never been up, but ForgetNode needs a record. Register it as a witness, which gets no
@@ -81,14 +79,13 @@ public final class ForgetResource {
         }
         Await.outcome(store.propose(new ClusterCommand.ForgetNode(node)));
         LOG.warn("node {} was removed from the cluster (forget_cluster_node)", node);
-        atRiskQueues.forEach(
-                queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
+        atRisk.forEach(queue -> LOG.warn("queue {} has lost the messages that only node {} had", queue.queue(), node));
         // Wait until the node is no longer a voter, because the operator may stop another node immediately.
         Await.result(store.whenVoterRemoved(node));
-        return toResponse(atRiskQueues);
+        return toResponse(atRisk);
     }
 
-    private List<AtRiskQueue> storedAtRiskQueues(ControlRequest request) {
+    private List<AtRiskQueue> storedAtRisk(ControlRequest request) {
         ClusterImage image = resources.node().memberControl().storedMetadata();
         if (image.node(nodeName(request)) == null) {
             throw ControlApiException.notFound();
@@ -98,13 +95,13 @@ public final class ForgetResource {
 
     /** Forgets a node while the broker is stopped and there is no majority. It takes effect through a forced boot. */
     private HandlerResponse forgetOffline(ControlRequest request) {
-        List<AtRiskQueue> atRiskQueues = storedAtRiskQueues(request);
+        List<AtRiskQueue> atRisk = storedAtRisk(request);
         rejectIfDataLoss(
                 nodeName(request),
-                atRiskQueues.stream().filter(acceptedLosses(request).negate()).toList(),
+                atRisk.stream().filter(acceptedLosses(request).negate()).toList(),
                 "--offline --force");
         resources.node().memberControl().forgetOffline(nodeName(request));
-        return toResponse(atRiskQueues);
+        return toResponse(atRisk);
     }
 
     private static Predicate<AtRiskQueue> acceptedLosses(ControlRequest request) {
@@ -116,27 +113,25 @@ public final class ForgetResource {
         };
     }
 
-    private static void rejectIfDataLoss(NodeName node, List<AtRiskQueue> atRiskQueues, String options) {
-        if (!atRiskQueues.isEmpty()) {
+    private static void rejectIfDataLoss(NodeName node, List<AtRiskQueue> atRisk, String options) {
+        if (!atRisk.isEmpty()) {
             throw ControlApiException.badRequest(node
                     + " is not forgotten, because confirmed messages could go missing from "
-                    + atRiskQueues.stream()
+                    + atRisk.stream()
                             .limit(MAX_LISTED_QUEUES)
                             .map(AtRiskQueue::queue)
                             .toList()
-                    + (atRiskQueues.size() > MAX_LISTED_QUEUES
-                            ? " and " + (atRiskQueues.size() - MAX_LISTED_QUEUES) + " more"
-                            : "")
+                    + (atRisk.size() > MAX_LISTED_QUEUES ? " and " + (atRisk.size() - MAX_LISTED_QUEUES) + " more" : "")
                     + ". Start the nodes that are down and use reset, which saves the messages, or give them up with 'leveretctl forget_cluster_node "
                     + options + " "
                     + node + "'");
         }
     }
 
-    private static HandlerResponse toResponse(List<AtRiskQueue> atRiskQueues) {
+    private static HandlerResponse toResponse(List<AtRiskQueue> atRisk) {
         return HandlerResponse.ok(Map.of(
                 "only_copies",
-                atRiskQueues.stream()
+                atRisk.stream()
                         .map(queue -> Map.of(
                                 "vhost",
                                 queue.queue().vhost().value(),

@@ -49,7 +49,7 @@ public final class HealthResource {
 
     private static final String NETWORK_PROBLEMS = "network_problems";
 
-    private static final DateTimeFormatter TIMESTAMP_FORMAT =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
     private final ResourceContext resources;
@@ -162,10 +162,9 @@ public final class HealthResource {
         }
         Stream<String> memory = Boolean.TRUE.equals(stats.isMemoryAlarm()) ? Stream.of("memory") : Stream.of();
         Stream<String> disk = Boolean.TRUE.equals(stats.isDiskAlarm()) ? Stream.of("disk space") : Stream.of();
-        Stream<String> diskStall =
-                Boolean.TRUE.equals(stats.isDiskHanging()) ? Stream.of("disk response") : Stream.of();
-        return Stream.of(memory, disk, diskStall)
-                .flatMap(each -> each)
+        Stream<String> stall = Boolean.TRUE.equals(stats.isDiskHanging()) ? Stream.of("disk response") : Stream.of();
+        return Stream.of(memory, disk, stall)
+                .flatMap(names -> names)
                 .map(resource -> Map.of("node", report.node(), "resource", resource));
     }
 
@@ -208,7 +207,7 @@ public final class HealthResource {
     }
 
     private static List<String> formatTimes(List<Instant> times) {
-        return times.stream().map(TIMESTAMP_FORMAT::format).toList();
+        return times.stream().map(TIME_FORMAT::format).toList();
     }
 
     private HandlerResponse checkPort(ControlRequest request) {
@@ -249,12 +248,12 @@ public final class HealthResource {
         ClusterImage image = resources.cluster().image();
         boolean hasMajority = store.hasMajority();
         Connectivity connectivity = hasMajority ? probe(image) : Connectivity.FULLY_CONNECTED;
-        DepartureForecast stopForecast = new DepartureForecast(
+        DepartureForecast forecast = new DepartureForecast(
                 image, connectivity, DepartureForecast.Departure.STOP, List.of(store.localNode()));
         // A synchronised mirror is of no use if the remaining nodes cannot promote it.
-        boolean isConnected = stopForecast.remainingProblems().isEmpty();
+        boolean isConnected = forecast.remainingProblems().isEmpty();
         List<QueueCondition> critical =
-                hasMajority && isConnected ? stopForecast.mirrorCriticalQueues() : stopForecast.mirroredQueues();
+                hasMajority && isConnected ? forecast.mirrorCriticalQueues() : forecast.mirroredQueues();
         String reason = hasMajority
                 ? "There are classic mirrored queues without online synchronised mirrors"
                 : "This node has no majority, so it cannot check if its queues have online synchronised mirrors";

@@ -82,23 +82,23 @@ public final class MaintenanceResource {
     }
 
     /** Returns a handler that serves {@code node/maintenance} on the node named in the path. */
-    private Routes.Handler atNode(Supplier<HandlerResponse> localHandler) {
+    private Routes.Handler atNode(Supplier<HandlerResponse> handler) {
         return request -> {
             RequestForwarder forwarder = new RequestForwarder(resources.cluster());
             return forwarder.handleOrForward(
-                    forwarder.requireLiveNode(request.pathParam("node")), request, LOCAL_PATH, localHandler);
+                    forwarder.requireLiveNode(request.pathParam("node")), request, LOCAL_PATH, handler);
         };
     }
 
     /** Returns the maintenance status of each node that responds promptly, by node name. */
     private HandlerResponse progressOfAllNodes() {
         ClusterView cluster = resources.cluster();
-        Map<String, @Nullable Object> progressByNode = new TreeMap<>();
+        Map<String, @Nullable Object> byNode = new TreeMap<>();
         cluster.tryGetAll(new RequestForwarder(cluster).otherLiveNodes(), LOCAL_PATH)
-                .forEach((node, status) -> progressByNode.put(node.value(), status));
-        progressByNode.put(
+                .forEach((node, status) -> byNode.put(node.value(), status));
+        byNode.put(
                 cluster.context().store().localNode().value(), progress(false).body());
-        return HandlerResponse.ok(progressByNode);
+        return HandlerResponse.ok(byNode);
     }
 
     /** @param isSynchronising whether out-of-sync mirrors will be synchronised, so that their queues can move */
@@ -107,25 +107,25 @@ public final class MaintenanceResource {
         ClusterImage image = resources.cluster().image();
         NodeName self = context.store().localNode();
         DrainForecast drain = DrainForecast.of(image, self, isSynchronising);
-        NodeReport localReport =
+        NodeReport report =
                 Await.result(resources.cluster().localReport(Set.of(Part.CONNECTIONS), ClusterView.Selection.ALL));
         return HandlerResponse.ok(new MaintenanceView(
                 image.isDraining(self),
-                Objects.requireNonNull(localReport.connections()).size(),
+                Objects.requireNonNull(report.connections()).size(),
                 drain.movableCount(),
                 context.bridges().pendingHandoverCount(),
                 drain.unmovableQueues().stream().map(QueueName::toString).toList()));
     }
 
     private HandlerResponse rebalanceProgress() {
-        RebalanceProgress lastProgress = resources
+        RebalanceProgress progress = resources
                 .context()
                 .planner()
                 .rebalanceProgress(() -> resources.cluster().image());
-        if (lastProgress == null) {
+        if (progress == null) {
             throw ControlApiException.notFound();
         }
-        return HandlerResponse.ok(lastProgress);
+        return HandlerResponse.ok(progress);
     }
 
     private RebalancePlan rebalancePlan(ControlRequest request) {

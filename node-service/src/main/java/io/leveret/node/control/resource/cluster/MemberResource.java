@@ -40,11 +40,10 @@ public final class MemberResource {
 
     private List<MemberView> members() {
         KnownMembers local = knownMembers();
-        List<CompletableFuture<KnownMembers>> responses = local.others().stream()
-                .map(member -> queryMember(member, local))
-                .toList();
+        List<CompletableFuture<KnownMembers>> futures =
+                local.others().stream().map(peer -> query(peer, local)).toList();
         Map<String, MemberView> members = new TreeMap<>(Map.of(local.self().name(), local.self()));
-        for (CompletableFuture<KnownMembers> future : responses) {
+        for (CompletableFuture<KnownMembers> future : futures) {
             KnownMembers reported = future.join();
             members.put(reported.self().name(), reported.self());
             if ("leader".equals(reported.self().raft())) {
@@ -56,7 +55,7 @@ public final class MemberResource {
     }
 
     /** Queries a member. The future never fails: on an error, the member is reported as unreachable. */
-    private CompletableFuture<KnownMembers> queryMember(MemberView member, KnownMembers local) {
+    private CompletableFuture<KnownMembers> query(MemberView member, KnownMembers local) {
         String control = member.control();
         if (control == null) {
             return CompletableFuture.completedFuture(singleMember(member));
@@ -64,22 +63,22 @@ public final class MemberResource {
         // Composed so that a malformed address fails the stage instead of throwing.
         return CompletableFuture.completedFuture(control)
                 .thenCompose(address -> resources.peers().request(address, "GET", "/" + MEMBERS_PATH, new byte[0]))
-                .thenApply(response -> parseResponse(member, response, local))
+                .thenApply(response -> parse(member, response, local))
                 .orTimeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .exceptionally(failure -> withState(member, "unreachable"));
     }
 
-    private static KnownMembers parseResponse(
+    private static KnownMembers parse(
             MemberView member, PeerControlClient.PeerControlResponse response, KnownMembers local) {
         if (response.status() != HttpServletResponse.SC_OK) {
             return withState(member, "unreachable");
         }
         KnownMembers reported = Json.convert(Json.parse(response.body()), KnownMembers.class);
         MemberView self = reported.self();
-        boolean isInOtherCluster = local.cluster() != null
+        boolean isForeign = local.cluster() != null
                 && reported.cluster() != null
                 && !local.cluster().equals(reported.cluster());
-        if (isInOtherCluster || !self.name().equals(member.name())) {
+        if (isForeign || !self.name().equals(member.name())) {
             return withState(member, "foreign");
         }
         // A process whose broker is stopped reports no boot, so prefer the cluster's record of it.

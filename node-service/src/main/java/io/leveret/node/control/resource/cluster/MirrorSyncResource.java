@@ -39,7 +39,7 @@ public final class MirrorSyncResource {
         ControlContext context = resources.requireWritable();
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();
-        long requested = queuesNeedingSync(image, image.placements().values().stream(), request)
+        long requested = unsyncedQueues(image, image.placements().values().stream(), request)
                 .count();
         long started = cluster.queryAll(start(context, image, request), "/" + LOCAL_PATH, request, Long.class).stream()
                 .mapToLong(Long::longValue)
@@ -50,7 +50,7 @@ public final class MirrorSyncResource {
     /** Starts synchronising the matching queues that this node leads, and completes with the number started. */
     static CompletableFuture<Long> start(ControlContext context, ClusterImage image, SyncRequest request) {
         NodeName self = context.store().localNode();
-        List<CompletableFuture<Boolean>> results = queuesNeedingSync(
+        List<CompletableFuture<Boolean>> results = unsyncedQueues(
                         image,
                         image.placements().values().stream().filter(placement -> placement.isLedBy(self)),
                         request)
@@ -63,7 +63,7 @@ public final class MirrorSyncResource {
                         results.stream().filter(CompletableFuture::join).count());
     }
 
-    private static Stream<QueueCondition> queuesNeedingSync(
+    private static Stream<QueueCondition> unsyncedQueues(
             ClusterImage image, Stream<QueuePlacement> queues, SyncRequest request) {
         return queues.map(new SafetyAnalysis(image)::conditionOf)
                 .filter(condition -> condition.hasUnsynchronisedMirror()

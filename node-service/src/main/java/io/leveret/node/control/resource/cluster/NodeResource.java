@@ -39,7 +39,7 @@ public final class NodeResource {
                 .add("POST", "node/process/start_app", this::start)
                 .add("POST", "node/process/stop_app", this::stop)
                 .add("POST", "node/process/force_boot", this::forceBoot)
-                .add("GET", "node/process/force_boot", request -> withErrorMapping(this::forceBootReport))
+                .add("GET", "node/process/force_boot", request -> mapErrors(this::forceBootReport))
                 .add(
                         "GET",
                         "node/process/standing/{node}",
@@ -49,7 +49,7 @@ public final class NodeResource {
                         "node/process/opinion/{node}",
                         request -> handlePeerQuery(request, MemberControl::peerReport))
                 .add("GET", DiscoveryClient.PATH, this::handleDiscovery)
-                .add("POST", "node/process/reset", request -> reset(resetKind(request)))
+                .add("POST", "node/process/reset", request -> reset(resetMode(request)))
                 .add("POST", "node/process/force_reset", request -> reset(MemberControl.ResetMode.FORCED))
                 .add("POST", "node/process/join_cluster", this::join)
                 .add("POST", "node/process/rename", this::rename)
@@ -92,7 +92,7 @@ public final class NodeResource {
 
     private HandlerResponse handleDiscovery(ControlRequest request) {
         String member = request.query().get("of");
-        return withErrorMapping(() -> {
+        return mapErrors(() -> {
             DiscoveryResponse local = resources.node().memberControl().discoveryResponse();
             return HandlerResponse.ok(DiscoveryClient.DiscoveryJson.of(
                     member == null ? local : discoverMember(member, local.members()),
@@ -102,7 +102,7 @@ public final class NodeResource {
 
     private DiscoveryResponse discoverMember(String member, List<MemberAddress> members) {
         MemberAddress address = members.stream()
-                .filter(each -> each.name().value().equals(member))
+                .filter(known -> known.name().value().equals(member))
                 .findFirst()
                 .orElseThrow(ControlApiException::notFound);
         return Await.result(resources.discoveryClient().discover(address.control()));
@@ -113,7 +113,7 @@ public final class NodeResource {
         MemberControl member = resources.node().memberControl();
         NodeName requester = new NodeName(request.pathParam("node"));
         String cluster = request.query().get("cluster");
-        return withErrorMapping(() -> {
+        return mapErrors(() -> {
             if (cluster != null && request.login() == null) {
                 member.onPeerRequest(requester, cluster, request.query().get("control"));
             }
@@ -141,28 +141,27 @@ public final class NodeResource {
                 .toList());
     }
 
-    private static MemberControl.ResetMode resetKind(ControlRequest request) {
+    private static MemberControl.ResetMode resetMode(ControlRequest request) {
         return request.flag("discard") ? MemberControl.ResetMode.DISCARDING : MemberControl.ResetMode.SAVING;
     }
 
-    private HandlerResponse reset(MemberControl.ResetMode kind) {
-        return withErrorMapping(
-                () -> toResetResponse(resources.node().memberControl().reset(kind)));
+    private HandlerResponse reset(MemberControl.ResetMode mode) {
+        return mapErrors(() -> toResetResponse(resources.node().memberControl().reset(mode)));
     }
 
     private HandlerResponse join(ControlRequest request) {
-        String controlAddress = request.requiredField("control").asString("");
-        return withErrorMapping(() -> resources
+        String address = request.requiredField("control").asString("");
+        return mapErrors(() -> resources
                 .node()
                 .memberControl()
-                .join(controlAddress, resetKind(request))
+                .join(address, resetMode(request))
                 .map(NodeResource::toResetResponse)
                 .orElse(HandlerResponse.ok(Map.of("already_member", true))));
     }
 
     private HandlerResponse updateMembers(ControlRequest request) {
-        String controlAddress = request.requiredField("control").asString("");
-        return runAction(() -> resources.node().memberControl().updateMembers(controlAddress));
+        String address = request.requiredField("control").asString("");
+        return runAction(() -> resources.node().memberControl().updateMembers(address));
     }
 
     private HandlerResponse setListenersSuspended(boolean isSuspended) {
@@ -185,14 +184,14 @@ public final class NodeResource {
     }
 
     private static HandlerResponse runAction(Runnable action) {
-        return withErrorMapping(() -> {
+        return mapErrors(() -> {
             action.run();
             return HandlerResponse.noContent();
         });
     }
 
     /** Runs a process-level action, and maps an {@link IllegalStateException} to a 400 error with its message. */
-    static HandlerResponse withErrorMapping(Supplier<HandlerResponse> action) {
+    static HandlerResponse mapErrors(Supplier<HandlerResponse> action) {
         try {
             return action.get();
         } catch (IllegalStateException e) {
@@ -259,6 +258,8 @@ public final class NodeResource {
         Set<NodeReport.Part> parts = ClusterView.parseParts(request.query().getOrDefault("parts", ""));
         NodeReport report = resources.cluster().localReport(parts, selection).join();
         return HandlerResponse.ok(
-                parts.contains(NodeReport.Part.SET_ASIDE) ? report.with(SetAsideResource.summary(resources)) : report);
+                parts.contains(NodeReport.Part.SET_ASIDE)
+                        ? report.withSetAside(SetAsideResource.summary(resources))
+                        : report);
     }
 }

@@ -267,12 +267,12 @@ class HttpBackendTest {
             logins.add(logIn());
         }
         assertOutage(logins.get(logins.size() - 1), "4096 requests are waiting");
-        await().atMost(Duration.ofMinutes(1)).until(() -> requests.size() == HttpBackend.MAX_IN_FLIGHT_REQUESTS);
+        await().atMost(Duration.ofMinutes(1)).until(() -> requests.size() == HttpBackend.MAX_IN_FLIGHT);
 
         clock.addAndGet(backend.timeout().toMillis() + 1);
         thawed.complete(null);
         assertOutage(logins.get(logins.size() - 2), "timed out behind");
-        assertThat(requests).hasSize(HttpBackend.MAX_IN_FLIGHT_REQUESTS);
+        assertThat(requests).hasSize(HttpBackend.MAX_IN_FLIGHT);
     }
 
     @Test

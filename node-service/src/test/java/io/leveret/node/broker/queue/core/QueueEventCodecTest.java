@@ -58,7 +58,7 @@ class QueueEventCodecTest {
                 .withEqualsForType(Arrays::equals, byte[].class)
                 .ignoringFields("message.publishId")
                 .isEqualTo(e);
-        assertThat(a.message().origin()).isEqualTo(e.origin());
+        assertThat(a.message().publishId()).isEqualTo(e.origin());
         assertThat(a.message().isPersistent()).isEqualTo(e.message().isPersistent());
     }
 

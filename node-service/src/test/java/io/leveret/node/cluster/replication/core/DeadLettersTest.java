@@ -26,7 +26,7 @@ class DeadLettersTest {
 
     private static Message deadLetter(long epoch, long index) {
         return new Message("x", "q", new byte[2], new byte[1], true)
-                .withOrigin(PublishId.ofDeadLetter(SOURCE, new MessageId(epoch, index)));
+                .withPublishId(PublishId.ofDeadLetter(SOURCE, new MessageId(epoch, index)));
     }
 
     private void open(ChannelKey channel, long session, long sourceEpoch) {
@@ -86,8 +86,8 @@ class DeadLettersTest {
                 .as("the first was consumed here, so the copy is not accepted")
                 .isZero();
         settled(FIRST, 1, MessageId.ZERO, IdRangeSet.of(new MessageId(4, 1)));
-        assertThat(target.state.dedupeTables().deadLetterSources()).isEmpty();
-        assertThat(target.state.dedupeTables().channelCount()).isZero();
+        assertThat(target.state.dedupe().deadLetterSources()).isEmpty();
+        assertThat(target.state.dedupe().channelCount()).isZero();
     }
 
     @Test
@@ -98,10 +98,10 @@ class DeadLettersTest {
         send(FIRST, 1, 3, deadLetter(4, 2));
         send(FIRST, 1, 4, deadLetter(4, 3));
         settled(FIRST, 1, new MessageId(4, 2), IdRangeSet.of(new MessageId(4, 3)));
-        assertThat(target.state.dedupeTables().acceptedId(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
+        assertThat(target.state.dedupe().acceptedId(PublishId.ofDeadLetter(SOURCE, new MessageId(4, 2))))
                 .isNotNull();
         for (MessageId gone : List.of(new MessageId(3, 9), new MessageId(4, 1), new MessageId(4, 3))) {
-            assertThat(target.state.dedupeTables().acceptedId(PublishId.ofDeadLetter(SOURCE, gone)))
+            assertThat(target.state.dedupe().acceptedId(PublishId.ofDeadLetter(SOURCE, gone)))
                     .isNull();
         }
     }
@@ -127,11 +127,11 @@ class DeadLettersTest {
         send(FIRST, 1, 1, deadLetter(4, 1));
         target.fsync();
         target.core.tick(0);
-        assertThat(target.state.dedupeTables().deadLetterSources()).containsExactly(SOURCE);
+        assertThat(target.state.dedupe().deadLetterSources()).containsExactly(SOURCE);
         target.deletedQueues.add(SOURCE);
         target.core.tick(0);
         target.fsync();
-        assertThat(target.state.dedupeTables().deadLetterSources()).isEmpty();
+        assertThat(target.state.dedupe().deadLetterSources()).isEmpty();
     }
 
     @Test

@@ -56,7 +56,8 @@ class MergeBoundsTest {
             Message message = new Message("", "q", new byte[headerBytes], new byte[bodyBytes], true);
             PublishId publishId = new PublishId(1, 1, 1, i);
             state.apply(new ReplicaRecord.Queued(
-                    new MessageId(1, i), new QueueEvent.Published(message.withOrigin(publishId), publishId, i, false)));
+                    new MessageId(1, i),
+                    new QueueEvent.Published(message.withPublishId(publishId), publishId, i, false)));
         }
         MirrorCore replica = new MirrorCore(2, 7, 1, 0, state, output);
         replica.updatePlacement(new ReplicaSet(1, 2, LEADER, 1, true, 0, List.of(), Map.of()));

@@ -27,7 +27,7 @@ class ReplicaCheckpointTest {
 
     private static Message message(Random random, PublishId publishId) {
         byte[] header = random.nextInt(10) == 0 ? new byte[2000] : HEADER;
-        return new Message("e", "k", header, new byte[random.nextInt(20)], true).withOrigin(publishId);
+        return new Message("e", "k", header, new byte[random.nextInt(20)], true).withPublishId(publishId);
     }
 
     /** A state after random events, some of which are committed. */

@@ -26,7 +26,8 @@ class ReplicaMessageCodecTest {
         EpochEndIndexes ends = new EpochEndIndexes();
         ends.set(1, 9);
         PublishId publishId = new PublishId(2, 3, 4, 5);
-        Message message = new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, false).withOrigin(publishId);
+        Message message =
+                new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, false).withPublishId(publishId);
         MessageCopy copy = new MessageCopy(ID, message, publishId, false, 0, Long.MAX_VALUE);
         ReplicaRecord.Event event = new ReplicaRecord.Queued(
                 ID, new QueueEvent.Settled(IdRangeSet.range(1, 2, 5), QueueEvent.Reason.ACKED));
@@ -81,7 +82,7 @@ class ReplicaMessageCodecTest {
                 new OriginMessage.NotLeader(channel, 4, 5),
                 new OriginMessage.Open(channel, 4, 5, 8, 9),
                 new OriginMessage.Publish(
-                        channel, 4, 5, 6, 2, 0, message.withOrigin(PublishId.ofDeadLetter(8, new MessageId(1, 2)))),
+                        channel, 4, 5, 6, 2, 0, message.withPublishId(PublishId.ofDeadLetter(8, new MessageId(1, 2)))),
                 new OriginMessage.DeadLettersSettled(
                         channel, 4, 5, 8, ID, IdRangeSet.range(new MessageId(1, 2), new MessageId(2, 3))))) {
             byte[] bytes = Seams.encode(each);

@@ -24,7 +24,7 @@ class ReplicaRecordCodecTest {
     private static final MessageId ID = new MessageId(1, 9);
 
     private static Message message(boolean isPersistent) {
-        return new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, isPersistent).withOrigin(ORIGIN);
+        return new Message("x", "key", new byte[] {0, 1}, new byte[] {7, 8, 9}, isPersistent).withPublishId(ORIGIN);
     }
 
     private static List<ReplicaRecord> records() {

@@ -51,7 +51,7 @@ class ReplicaStateTest {
         MessageId id = new MessageId(1, ++index);
         PublishId publishId = new PublishId(1, 1, 1 + random.nextInt(2), ++number);
         boolean isPersistent = isPersistentOnly || random.nextBoolean();
-        Message message = new Message("x", "q", new byte[2], new byte[3], isPersistent).withOrigin(publishId);
+        Message message = new Message("x", "q", new byte[2], new byte[3], isPersistent).withPublishId(publishId);
         switch (random.nextInt(published.isEmpty() ? 2 : 9)) {
             case 3, 4, 5 -> {
                 MessageId settled = published.get(random.nextInt(published.size()));
@@ -81,7 +81,7 @@ class ReplicaStateTest {
 
     private static String content(ReplicaState state) {
         RecordWriter out = new RecordWriter(64);
-        state.dedupeTables().write(out);
+        state.dedupe().write(out);
         return state.queue().live().ids() + " known " + state.knownIds() + " ends " + state.epochEnds() + " dedupe "
                 + HexFormat.of().formatHex(out.toByteArray());
     }
@@ -200,7 +200,7 @@ class ReplicaStateTest {
         Journal journal = new Journal();
         for (int at = 1; at <= 3; at++) {
             PublishId publishId = new PublishId(1, 1, 1, at);
-            Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withOrigin(publishId);
+            Message message = new Message("x", "q", new byte[2], new byte[3], at == 2).withPublishId(publishId);
             put(state, journal, new QueueEvent.Published(message, publishId, 1, false));
         }
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(new MessageId(1, 1)), QueueEvent.Reason.ACKED));
@@ -210,10 +210,10 @@ class ReplicaStateTest {
         assertThat(found.knownIds())
                 .as("the settled message, the persistent one, and the settle")
                 .isEqualTo(IdRangeSet.of(new MessageId(1, 1), new MessageId(1, 2), new MessageId(1, 4)));
-        assertThat(found.dedupeTables().acceptedId(new PublishId(1, 1, 1, 1)))
+        assertThat(found.dedupe().acceptedId(new PublishId(1, 1, 1, 1)))
                 .as("a copy of the settled message is recognised")
                 .isEqualTo(new MessageId(1, 1));
-        assertThat(found.dedupeTables().acceptedId(new PublishId(1, 1, 1, 3))).isNull();
+        assertThat(found.dedupe().acceptedId(new PublishId(1, 1, 1, 3))).isNull();
     }
 
     @Test
@@ -227,11 +227,11 @@ class ReplicaStateTest {
         assertThat(state.queue().live().detach(message)).isTrue();
         put(state, journal, new QueueEvent.Settled(IdRangeSet.of(message), QueueEvent.Reason.ACKED));
 
-        assertThat(restarted(journal).dedupeTables().acceptedId(publishId)).isEqualTo(message);
+        assertThat(restarted(journal).dedupe().acceptedId(publishId)).isEqualTo(message);
     }
 
     private static Message transientMessage(PublishId publishId) {
-        return new Message("x", "q", new byte[2], new byte[3], false).withOrigin(publishId);
+        return new Message("x", "q", new byte[2], new byte[3], false).withPublishId(publishId);
     }
 
     @Test
@@ -252,7 +252,7 @@ class ReplicaStateTest {
         state.writeToJournal(settled, second, journal);
 
         ReplicaState found = restarted(journal);
-        assertThat(found.dedupeTables().acceptedId(publishId)).isEqualTo(second);
+        assertThat(found.dedupe().acceptedId(publishId)).isEqualTo(second);
         assertThat(found.knownIds().contains(second)).isTrue();
     }
 
@@ -290,12 +290,12 @@ class ReplicaStateTest {
         put(leader, journal, new QueueEvent.Published(transientMessage(publishId), publishId, 1, false));
         leader.apply(new ReplicaRecord.ChannelClosed(new MessageId(1, 2), ChannelKey.of(publishId), false));
 
-        assertThat(leader.dedupeTables().channelCount())
+        assertThat(leader.dedupe().channelCount())
                 .as("the end is not committed")
                 .isOne();
-        assertThat(leader.dedupeTablesForCut().channelCount()).isZero();
+        assertThat(leader.dedupeForCut().channelCount()).isZero();
         leader.commit(leader.end(), entry -> {}, event -> {});
-        assertThat(leader.dedupeTables().channelCount()).isZero();
+        assertThat(leader.dedupe().channelCount()).isZero();
     }
 
     private static ReplicaState restarted(Journal journal) {

@@ -69,7 +69,7 @@ public final class Seams {
 
     /** The number of dead letters of a source that a target remembers. */
     public static int deadLettersKnown(ReplicaState state, long source) {
-        return state.dedupeTables().deadLetterCount(source);
+        return state.dedupe().deadLetterCount(source);
     }
 
     public static boolean has(ReplicaState state, MessageId event) {
@@ -166,11 +166,11 @@ public final class Seams {
             }
         }
         String[] lost = new String[1];
-        now.dedupeTables()
-                .forEachOpenChannel(key -> now.dedupeTables().channel(key).forEach((number, id) -> {
+        now.dedupe()
+                .forEachOpenChannel(key -> now.dedupe().channel(key).forEach((number, id) -> {
                     PublishId publish = new PublishId(key.node(), key.boot(), key.channel(), number);
                     boolean isNeeded = known.contains(id) && isLasting.test(id) && !isAnswered.test(publish);
-                    MessageId found = replayed.dedupeTables().acceptedId(publish);
+                    MessageId found = replayed.dedupe().acceptedId(publish);
                     if (isNeeded && (found == null || !replayed.knownIds().contains(found))) {
                         lost[0] =
                                 publish + " is " + id + ", and by the journal a copy of it is not recognised: " + found;
@@ -233,7 +233,7 @@ public final class Seams {
      * @param isAnswered whether a publish is never resent. Replicas remove its entry at different times
      */
     public static String account(ReplicaState state, Predicate<PublishId> isAnswered) {
-        DedupeTables dedupe = state.dedupeTables();
+        DedupeTables dedupe = state.dedupe();
         Map<String, String> channels = new TreeMap<>();
         dedupe.forEachOpenChannel(key -> {
             StringBuilder entries = new StringBuilder();

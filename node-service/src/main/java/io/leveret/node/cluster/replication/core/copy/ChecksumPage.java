@@ -34,14 +34,14 @@ public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId l
             return null;
         }
         LiveMessages live = core.state().queue().live();
-        IdRangeSet committedIds = ids.within(MessageId.ZERO, committed);
+        IdRangeSet eligible = ids.within(MessageId.ZERO, committed);
         List<LiveMessage> messages =
-                BackfillSelector.selectBatch(live, committedIds, MAX_MESSAGES, MessageFragment.MAX_BYTES);
+                BackfillSelector.selectBatch(live, eligible, MAX_MESSAGES, MessageFragment.MAX_BYTES);
         MessageId lastSelected =
                 messages.isEmpty() ? null : messages.get(messages.size() - 1).id();
         return new ChecksumPage(
                 messages,
-                lastSelected == null || BackfillSelector.firstAfter(live, committedIds, lastSelected) == null
+                lastSelected == null || BackfillSelector.firstAfter(live, eligible, lastSelected) == null
                         ? MessageId.LAST
                         : lastSelected,
                 live.count() == 0 ? MessageId.ZERO : live.newest(1).get(0).id().min(committed));

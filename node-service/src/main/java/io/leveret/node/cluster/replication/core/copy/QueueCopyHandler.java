@@ -74,18 +74,17 @@ public final class QueueCopyHandler {
      * @param budget the remaining bytes that all queues of the node may send for this request
      * @param callback receives the response exactly once, synchronously or asynchronously
      */
-    public void handle(
-            QueueCopyRequest request, AtomicLong budget, long nowNanos, Consumer<QueueCopyResponse> callback) {
+    public void handle(QueueCopyRequest request, AtomicLong budget, long now, Consumer<QueueCopyResponse> callback) {
         if (!isLeaderReady()) {
             callback.accept(new QueueCopyResponse.Refused("its leader is changing, or has no majority"));
         } else if (request instanceof QueueCopyRequest.Survey survey) {
-            callback.accept(handleSurvey(survey, nowNanos));
+            callback.accept(handleSurvey(survey, now));
         } else if (request instanceof QueueCopyRequest.Compare compare) {
-            callback.accept(handleCompare(compare, nowNanos));
+            callback.accept(handleCompare(compare, now));
         } else if (request instanceof QueueCopyRequest.Pull pull) {
-            handlePull(findSource(pull.session(), nowNanos), budget, callback);
+            handlePull(findSource(pull.session(), now), budget, callback);
         } else if (request instanceof QueueCopyRequest.Put put) {
-            handlePut(put, nowNanos, callback);
+            handlePut(put, now, callback);
         } else {
             handleRead((QueueCopyRequest.Read) request, callback);
         }
@@ -100,24 +99,24 @@ public final class QueueCopyHandler {
                         || committed.equals(log.state().end()));
     }
 
-    private QueueCopyResponse handleCompare(QueueCopyRequest.Compare compare, long nowNanos) {
+    private QueueCopyResponse handleCompare(QueueCopyRequest.Compare compare, long now) {
         if (compare.liveIds().from().equals(MessageId.ZERO)) {
             sources.put(compare.session(), new QueueCopySource(log));
             if (sources.size() > MAX_SOURCES) {
                 sources.remove(sources.keySet().iterator().next());
             }
         }
-        QueueCopySource source = findSource(compare.session(), nowNanos);
+        QueueCopySource source = findSource(compare.session(), now);
         return source == null ? new QueueCopyResponse.SessionEnded() : source.compare(compare.liveIds());
     }
 
-    private @Nullable QueueCopySource findSource(long session, long nowNanos) {
+    private @Nullable QueueCopySource findSource(long session, long now) {
         QueueCopySource source = sources.get(session);
         if (source == null || source.isInvalid()) {
             sources.remove(session);
             return null;
         }
-        source.lastUsedNanos = nowNanos;
+        source.lastUsedNanos = now;
         return source;
     }
 
@@ -144,10 +143,10 @@ public final class QueueCopyHandler {
         }
     }
 
-    private QueueCopyResponse handleSurvey(QueueCopyRequest.Survey survey, long nowNanos) {
+    private QueueCopyResponse handleSurvey(QueueCopyRequest.Survey survey, long now) {
         if (survey.from().equals(MessageId.ZERO) && mode.get() == QueueMode.PASSIVE) {
             sink = new QueueCopySink(survey.session(), log, queue);
-            sink.lastUsedNanos = nowNanos;
+            sink.lastUsedNanos = now;
         }
         IdRangeSet live = log.state().liveIds(survey.from(), MessageId.LAST);
         IdRangeSet pageIds = live.slice(0, ReplicaDiff.MAX_ID_RANGES);
@@ -159,18 +158,18 @@ public final class QueueCopyHandler {
                 mode.get());
     }
 
-    private void handlePut(QueueCopyRequest.Put put, long nowNanos, Consumer<QueueCopyResponse> callback) {
-        QueueCopySink currentSink = sink;
+    private void handlePut(QueueCopyRequest.Put put, long now, Consumer<QueueCopyResponse> callback) {
+        QueueCopySink current = sink;
         if (mode.get() != QueueMode.PASSIVE) {
             callback.accept(new QueueCopyResponse.Refused("it is not passive"));
-        } else if (currentSink == null || currentSink.session != put.session() || currentSink.isInvalid()) {
+        } else if (current == null || current.session != put.session() || current.isInvalid()) {
             callback.accept(new QueueCopyResponse.SessionEnded());
-        } else if (!currentSink.hasOnlyEarlierEpochs(put)) {
+        } else if (!current.hasOnlyEarlierEpochs(put)) {
             callback.accept(new QueueCopyResponse.Refused("its epoch is still behind that of the active queue"));
         } else {
-            currentSink.lastUsedNanos = nowNanos;
-            currentSink.apply(put);
-            if (currentSink.isInvalid()) {
+            current.lastUsedNanos = now;
+            current.apply(put);
+            if (current.isInvalid()) {
                 callback.accept(new QueueCopyResponse.SessionEnded());
             } else {
                 pendingPuts.add(new PendingPut(log.state().end(), callback));
@@ -202,9 +201,9 @@ public final class QueueCopyHandler {
     }
 
     /** Removes invalid and idle sessions. */
-    public void tick(long nowNanos) {
-        sources.values().removeIf(source -> source.isInvalid() || nowNanos - source.lastUsedNanos > IDLE_TIMEOUT_NANOS);
-        if (sink != null && nowNanos - sink.lastUsedNanos > IDLE_TIMEOUT_NANOS) {
+    public void tick(long now) {
+        sources.values().removeIf(source -> source.isInvalid() || now - source.lastUsedNanos > IDLE_TIMEOUT_NANOS);
+        if (sink != null && now - sink.lastUsedNanos > IDLE_TIMEOUT_NANOS) {
             sink = null;
         }
     }

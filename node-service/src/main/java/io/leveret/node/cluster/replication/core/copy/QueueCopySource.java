@@ -48,7 +48,7 @@ public final class QueueCopySource {
     private IdRangeSet removedIds = new IdRangeSet();
 
     /** Number of live messages in the passive queue. */
-    private long passiveMessageCount;
+    private long passiveCount;
 
     private @Nullable MessageCopy largeMessage;
     private int largeMessageOffset;
@@ -76,7 +76,7 @@ public final class QueueCopySource {
         }
         trackedUpTo = diff.to().min(committedAtStart);
         missingIds.addAll(diff.missing().within(MessageId.ZERO, trackedUpTo));
-        passiveMessageCount += remote.live()
+        passiveCount += remote.live()
                 .within(MessageId.ZERO, trackedUpTo)
                 .minus(diff.surplus())
                 .size();
@@ -99,7 +99,7 @@ public final class QueueCopySource {
                 isInvalid = true;
             } else if (!isInvalid && message.id().compareTo(trackedUpTo) <= 0 && !missingIds.contains(message.id())) {
                 removedIds.add(message.id());
-                passiveMessageCount--;
+                passiveCount--;
                 isInvalid = removedIds.rangeCount() > MAX_REMOVED_RANGES;
             }
         }
@@ -112,9 +112,9 @@ public final class QueueCopySource {
         if (largeMessage != null) {
             return List.of();
         }
-        long remainingBytes = budget.get();
+        long remaining = budget.get();
         List<LiveMessage> selected = BackfillSelector.selectBatch(
-                live, missingIds, Math.min(MAX_MESSAGES, remainingBytes / MESSAGE_OVERHEAD_BYTES), remainingBytes);
+                live, missingIds, Math.min(MAX_MESSAGES, remaining / MESSAGE_OVERHEAD_BYTES), remaining);
         budget.addAndGet(-selected.stream()
                 .mapToLong(message -> message.bytes() + MESSAGE_OVERHEAD_BYTES)
                 .sum());
@@ -134,7 +134,7 @@ public final class QueueCopySource {
             }
         }
         missingIds.removeAll(sentIds);
-        passiveMessageCount += sentIds.size();
+        passiveCount += sentIds.size();
 
         LiveMessage next = BackfillSelector.firstAfter(live, missingIds, MessageId.ZERO);
         MessageId sentUpTo = next == null
@@ -151,7 +151,7 @@ public final class QueueCopySource {
                 removals,
                 sentUpTo,
                 trackedUpTo,
-                new QueueCopyResponse.QueueStatus(live.count(), live.count() - passiveMessageCount, quiescentMode));
+                new QueueCopyResponse.QueueStatus(live.count(), live.count() - passiveCount, quiescentMode));
     }
 
     private void addFragment(MessageCopy copy, int offset, List<MessageFragment> fragments, IdRangeSet sentIds) {

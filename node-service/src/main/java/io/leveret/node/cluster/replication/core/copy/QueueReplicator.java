@@ -39,7 +39,7 @@ final class QueueReplicator {
     long lastServedAt;
 
     private final LongSupplier sessionIds;
-    private final ArrayDeque<DeferredRemoval> deferredRemovals = new ArrayDeque<>(0);
+    private final ArrayDeque<DeferredRemoval> deferred = new ArrayDeque<>(0);
     private long session;
 
     /** The start of the next range to compare, or null once all ranges have been compared. */
@@ -54,9 +54,9 @@ final class QueueReplicator {
     private QueueCopyResponse.@Nullable QueueStatus activeStatus;
     private boolean hasPartialMessage;
     private @Nullable SyncPoint nextSyncPoint;
-    private long additionsSyncedUntil;
+    private long addedUntil;
     private MessageId syncedUpToId;
-    private long removalsSyncedUntil;
+    private long removedUntil;
     private long removalsSentUntil;
     private @Nullable String error;
     private long failingSince;
@@ -67,8 +67,8 @@ final class QueueReplicator {
         this.name = name;
         this.sessionIds = sessionIds;
         this.session = sessionIds.getAsLong();
-        this.additionsSyncedUntil = syncedUntil;
-        this.removalsSyncedUntil = syncedUntil;
+        this.addedUntil = syncedUntil;
+        this.removedUntil = syncedUntil;
     }
 
     boolean isComparing() {
@@ -115,19 +115,19 @@ final class QueueReplicator {
         return createPut(List.of(), compared.unknown());
     }
 
-    QueueCopyRequest.Put onPulled(QueueCopyResponse.Batch newBatch, long now) {
-        currentBatch = newBatch;
-        lastServedAt = newBatch.fragments().isEmpty() ? lastServedAt : now;
-        hasPartialMessage = newBatch.fragments().stream().anyMatch(fragment -> !fragment.isLast());
-        pendingKnownIds.addAll(newBatch.known());
+    QueueCopyRequest.Put onPulled(QueueCopyResponse.Batch batch, long now) {
+        currentBatch = batch;
+        lastServedAt = batch.fragments().isEmpty() ? lastServedAt : now;
+        hasPartialMessage = batch.fragments().stream().anyMatch(fragment -> !fragment.isLast());
+        pendingKnownIds.addAll(batch.known());
         // A message that was removed before it was sent may also have moved to another queue.
         deferRemovals(
-                newBatch.removed(),
-                !newBatch.removed().isEmpty()
-                        || newBatch.known().size() > newBatch.fragments().size(),
+                batch.removed(),
+                !batch.removed().isEmpty()
+                        || batch.known().size() > batch.fragments().size(),
                 now,
                 now);
-        return createPut(newBatch.fragments(), new IdRangeSet());
+        return createPut(batch.fragments(), new IdRangeSet());
     }
 
     private QueueCopyRequest.Put createPut(List<MessageFragment> fragments, IdRangeSet removed) {
@@ -140,12 +140,12 @@ final class QueueReplicator {
     }
 
     private void deferRemovals(IdRangeSet ids, boolean hasRemovals, long now, long coversUntil) {
-        DeferredRemoval last = deferredRemovals.peekLast();
-        if (last != null && (!hasRemovals || deferredRemovals.size() == MAX_DEFERRED_REMOVALS)) {
-            deferredRemovals.removeLast().ids.addAll(ids);
-            deferredRemovals.add(new DeferredRemoval(last.ids, hasRemovals ? now : last.receivedAt, coversUntil));
+        DeferredRemoval last = deferred.peekLast();
+        if (last != null && (!hasRemovals || deferred.size() == MAX_DEFERRED_REMOVALS)) {
+            deferred.removeLast().ids.addAll(ids);
+            deferred.add(new DeferredRemoval(last.ids, hasRemovals ? now : last.receivedAt, coversUntil));
         } else if (hasRemovals) {
-            deferredRemovals.add(new DeferredRemoval(ids.copy(), now, coversUntil));
+            deferred.add(new DeferredRemoval(ids.copy(), now, coversUntil));
         } else {
             removalsSentUntil = coversUntil;
         }
@@ -153,19 +153,19 @@ final class QueueReplicator {
 
     /** Returns whether a deferred removal was received at or after the given time. */
     boolean hasRemovalsSince(long millis) {
-        return deferredRemovals.stream().anyMatch(removal -> removal.receivedAt >= millis);
+        return deferred.stream().anyMatch(removal -> removal.receivedAt >= millis);
     }
 
     /** Returns a put with the removals received before the given time, or null if there are none. */
     QueueCopyRequest.@Nullable Put pollRemovalsBefore(long millis) {
         IdRangeSet ids = new IdRangeSet();
-        while (!deferredRemovals.isEmpty() && deferredRemovals.element().receivedAt < millis) {
-            DeferredRemoval removal = deferredRemovals.remove();
+        while (!deferred.isEmpty() && deferred.element().receivedAt < millis) {
+            DeferredRemoval removal = deferred.remove();
             ids.addAll(removal.ids);
             removalsSentUntil = removal.coversUntil;
         }
         if (ids.isEmpty()) {
-            removalsSyncedUntil = Math.max(removalsSyncedUntil, removalsSentUntil);
+            removedUntil = Math.max(removedUntil, removalsSentUntil);
             return null;
         }
         return createPut(List.of(), ids);
@@ -173,36 +173,36 @@ final class QueueReplicator {
 
     /** Handles the response to the last put. Returns the number of messages that it added. */
     long onPutResponse(QueueCopyResponse response, long now) {
-        QueueCopyResponse.Batch storedBatch = currentBatch;
+        QueueCopyResponse.Batch batch = currentBatch;
         currentBatch = null;
         if (!(response instanceof QueueCopyResponse.Stored)) {
             fail(response, "here", now);
             return 0;
         }
         error = null;
-        removalsSyncedUntil = Math.max(removalsSyncedUntil, removalsSentUntil);
-        if (storedBatch == null) {
+        removedUntil = Math.max(removedUntil, removalsSentUntil);
+        if (batch == null) {
             return 0;
         }
-        activeStatus = storedBatch.status();
-        if (storedBatch.sentUpTo().equals(storedBatch.committed())) {
-            markSynced(new SyncPoint(storedBatch.committed(), now));
+        activeStatus = batch.status();
+        if (batch.sentUpTo().equals(batch.committed())) {
+            markSynced(new SyncPoint(batch.committed(), now));
             nextSyncPoint = null;
-        } else if (nextSyncPoint == null || storedBatch.sentUpTo().compareTo(nextSyncPoint.id) >= 0) {
+        } else if (nextSyncPoint == null || batch.sentUpTo().compareTo(nextSyncPoint.id) >= 0) {
             if (nextSyncPoint != null) {
                 markSynced(nextSyncPoint);
             }
-            nextSyncPoint = new SyncPoint(storedBatch.committed(), now);
+            nextSyncPoint = new SyncPoint(batch.committed(), now);
         }
-        if (storedBatch.sentUpTo().compareTo(syncedUpToId) < 0) {
+        if (batch.sentUpTo().compareTo(syncedUpToId) < 0) {
             // The passive queue has lost messages, or the active queue has merged old ones back.
             markSynced(new SyncPoint(MessageId.ZERO, 0));
         }
-        return storedBatch.fragments().stream().filter(MessageFragment::isLast).count();
+        return batch.fragments().stream().filter(MessageFragment::isLast).count();
     }
 
     private void markSynced(SyncPoint syncPoint) {
-        additionsSyncedUntil = syncPoint.millis;
+        addedUntil = syncPoint.millis;
         syncedUpToId = syncPoint.id;
     }
 
@@ -225,7 +225,7 @@ final class QueueReplicator {
         nextSyncPoint = null;
         hasPartialMessage = false;
         pendingKnownIds = new IdRangeSet();
-        deferredRemovals.clear();
+        deferred.clear();
         removalsSentUntil = 0;
     }
 
@@ -242,15 +242,15 @@ final class QueueReplicator {
         return error != null && failingSince <= millis;
     }
 
-    long additionsSyncedUntil() {
-        return additionsSyncedUntil;
+    long addedUntil() {
+        return addedUntil;
     }
 
     /** Returns whether both queues are identical, and the active one is quiescent in this mode or a stricter one. */
     boolean isQuiescent(QueueMode mode) {
         return activeStatus != null
                 && activeStatus.unsent() == 0
-                && deferredRemovals.stream().allMatch(removal -> removal.ids.isEmpty())
+                && deferred.stream().allMatch(removal -> removal.ids.isEmpty())
                 && activeStatus.quiescentMode().compareTo(mode) >= 0;
     }
 
@@ -260,7 +260,6 @@ final class QueueReplicator {
     }
 
     CopyProgress progress() {
-        return new CopyProgress(
-                name, Math.min(additionsSyncedUntil, removalsSyncedUntil), syncedUpToId, activeStatus, error);
+        return new CopyProgress(name, Math.min(addedUntil, removedUntil), syncedUpToId, activeStatus, error);
     }
 }

@@ -34,7 +34,7 @@ public final class VhostReplicator {
      * A queue that has been failing for longer only delays the removal of possible dead letters, so that the passive
      * cluster does not fill up.
      */
-    private static final long MAX_FAILURE_DURATION_MILLIS = 30_000;
+    private static final long MAX_FAILURE_MILLIS = 30_000;
 
     /** Access to the two clusters. The methods block, and return one response per request, in order. */
     public interface ClusterAccess {
@@ -57,7 +57,7 @@ public final class VhostReplicator {
         boolean isDeadLettering(String queue);
 
         /** Returns the round in which the next removals arrived, or {@link Long#MAX_VALUE} if none are pending. */
-        long removalsReceivedAt(long roundStartMillis);
+        long removalsReceivedAt(long roundStart);
 
         /** Returns whether any queue that is awaiting deletion dead-letters its messages. */
         boolean isDeletingDeadLetterSource();
@@ -66,7 +66,7 @@ public final class VhostReplicator {
         void applyRemovals() throws IOException;
 
         /** Returns the time up to which all changes have been applied, or 0 if unknown. */
-        long syncedUntilMillis(long roundStartMillis);
+        long syncedUntilMillis(long roundStart);
     }
 
     /** A queue that was deleted from the active vhost. It caps the vhost's progress until its copy is deleted. */
@@ -87,21 +87,21 @@ public final class VhostReplicator {
      */
     private long lastEarlyRemovalAt;
 
-    private long roundStartMillis;
+    private long roundStart;
     private long copiedCount;
 
     /**
      * @param syncedUntilMillis see {@link CopyProgress#syncedUntilMillis}
-     * @param previousProgress the progress reported by the previous instance for this vhost
+     * @param previous the progress reported by the previous instance for this vhost
      * @param sessionIds supplies session ids that no other link uses
      */
     public VhostReplicator(
             ClusterAccess clusters,
             DefinitionState definitions,
             long syncedUntilMillis,
-            List<CopyProgress> previousProgress,
+            List<CopyProgress> previous,
             LongSupplier sessionIds) {
-        previousProgress.forEach(progress -> queues.put(
+        previous.forEach(progress -> queues.put(
                 progress.queue(),
                 new QueueReplicator(progress.queue(), syncedUntilMillis, progress.syncedUpToId(), sessionIds)));
         this.clusters = clusters;
@@ -117,28 +117,27 @@ public final class VhostReplicator {
      * @param isAlarmActive whether an alarm is blocking additions, in which case removals do not wait for them
      */
     public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
-        roundStartMillis = Math.max(roundStartMillis + 1, nowMillis);
-        List<QueueReplicator> dueQueues = selectDueQueues();
+        roundStart = Math.max(roundStart + 1, nowMillis);
+        List<QueueReplicator> due = selectDueQueues();
         sendToPassive(
-                dueQueues,
+                due,
                 QueueReplicator::nextSurveyRequest,
-                (queue, response) -> queue.onSurveyResponse(response, roundStartMillis));
+                (queue, response) -> queue.onSurveyResponse(response, roundStart));
 
-        Map<QueueReplicator, QueueCopyRequest> activeRequests =
-                buildRequests(dueQueues, QueueReplicator::nextActiveRequest);
+        Map<QueueReplicator, QueueCopyRequest> requests = buildRequests(due, QueueReplicator::nextActiveRequest);
         Iterator<QueueCopyResponse> responses =
-                clusters.sendToActive(toAddressedRequests(activeRequests)).iterator();
+                clusters.sendToActive(addressAll(requests)).iterator();
         refreshQueues();
-        sendToPassive(activeRequests.keySet(), queue -> toPutRequest(queue, responses.next()), this::onPutResponse);
+        sendToPassive(requests.keySet(), queue -> toPutRequest(queue, responses.next()), this::onPutResponse);
         applyDueRemovals(isAlarmActive);
     }
 
     private void refreshQueues() {
-        for (QueueReplicator replicator : queues.values()) {
-            if (!definitions.queues().contains(replicator.name)) {
+        for (QueueReplicator queue : queues.values()) {
+            if (!definitions.queues().contains(queue.name)) {
                 deletedQueues.put(
-                        replicator.name,
-                        new DeletedQueue(roundStartMillis, replicator.progress().syncedUntilMillis()));
+                        queue.name,
+                        new DeletedQueue(roundStart, queue.progress().syncedUntilMillis()));
             }
         }
         queues.keySet().retainAll(definitions.queues());
@@ -155,8 +154,8 @@ public final class VhostReplicator {
     }
 
     private void applyDueRemovals(boolean isAlarmActive) throws IOException {
-        long allAddedUntil = additionsSyncedUntil(replicator -> true);
-        long healthyAddedUntil = additionsSyncedUntil(this::isHealthy);
+        long allAddedUntil = addedUntil(queue -> true);
+        long healthyAddedUntil = addedUntil(this::isHealthy);
         lastEarlyRemovalAt = allAddedUntil > lastEarlyRemovalAt ? 0 : lastEarlyRemovalAt;
         sendToPassive(
                 queues.values(),
@@ -165,36 +164,35 @@ public final class VhostReplicator {
                     if (cutoff > allAddedUntil
                             && queue.hasRemovalsSince(allAddedUntil)
                             && definitions.isDeadLettering(queue.name)) {
-                        lastEarlyRemovalAt = isAlarmActive ? roundStartMillis : lastEarlyRemovalAt;
+                        lastEarlyRemovalAt = isAlarmActive ? roundStart : lastEarlyRemovalAt;
                         return queue.pollRemovalsBefore(isAlarmActive ? cutoff : allAddedUntil);
                     }
                     return queue.pollRemovalsBefore(cutoff);
                 },
                 this::onPutResponse);
 
-        long receivedAt = definitions.removalsReceivedAt(roundStartMillis);
+        long receivedAt = definitions.removalsReceivedAt(roundStart);
         boolean isStrict = definitions.isDeletingDeadLetterSource();
-        boolean isDue = receivedAt
-                < additionsSyncedUntil(
-                        replicator -> !definitions.isBlocked(replicator.name) && (isStrict || isHealthy(replicator)));
-        if (isDue || (isAlarmActive && receivedAt <= roundStartMillis)) {
+        boolean isDue =
+                receivedAt < addedUntil(queue -> !definitions.isBlocked(queue.name) && (isStrict || isHealthy(queue)));
+        if (isDue || (isAlarmActive && receivedAt <= roundStart)) {
             // A client may have moved messages into a blocked queue.
             boolean isEarly = (!isDue && isStrict) || queues.keySet().stream().anyMatch(definitions::isBlocked);
-            lastEarlyRemovalAt = isEarly ? roundStartMillis : lastEarlyRemovalAt;
+            lastEarlyRemovalAt = isEarly ? roundStart : lastEarlyRemovalAt;
             definitions.applyRemovals();
         }
-        definitionsSyncedUntil = Math.max(definitionsSyncedUntil, definitions.syncedUntilMillis(roundStartMillis));
+        definitionsSyncedUntil = Math.max(definitionsSyncedUntil, definitions.syncedUntilMillis(roundStart));
         deletedQueues.values().removeIf(queue -> queue.receivedAt <= definitionsSyncedUntil);
     }
 
     private boolean isHealthy(QueueReplicator queue) {
-        return !queue.isFailingSince(roundStartMillis - MAX_FAILURE_DURATION_MILLIS);
+        return !queue.isFailingSince(roundStart - MAX_FAILURE_MILLIS);
     }
 
-    private long additionsSyncedUntil(Predicate<QueueReplicator> filter) {
+    private long addedUntil(Predicate<QueueReplicator> filter) {
         return queues.values().stream()
                 .filter(filter)
-                .mapToLong(QueueReplicator::additionsSyncedUntil)
+                .mapToLong(QueueReplicator::addedUntil)
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -204,31 +202,31 @@ public final class VhostReplicator {
      * is finished before any other is started.
      */
     private List<QueueReplicator> selectDueQueues() {
-        boolean hasPartialMessage = queues.values().stream().anyMatch(QueueReplicator::hasPartialMessage);
-        List<QueueReplicator> dueQueues = new ArrayList<>();
+        boolean hasPartial = queues.values().stream().anyMatch(QueueReplicator::hasPartialMessage);
+        List<QueueReplicator> due = new ArrayList<>();
         int comparisons = 0;
         for (QueueReplicator replicator : queues.values().stream()
                 .filter(queue -> !definitions.isBlocked(queue.name))
                 .sorted(Comparator.comparingLong(queue -> queue.lastServedAt))
                 .toList()) {
-            if (hasPartialMessage
+            if (hasPartial
                     ? replicator.hasPartialMessage()
                     : !replicator.isComparing() || comparisons++ < MAX_COMPARISONS_PER_ROUND) {
-                dueQueues.add(replicator);
+                due.add(replicator);
             }
         }
-        return dueQueues;
+        return due;
     }
 
     private @Nullable QueueCopyRequest toPutRequest(QueueReplicator queue, QueueCopyResponse response) {
         if (queues.get(queue.name) != queue) {
             return null;
         } else if (response instanceof QueueCopyResponse.Batch batch && !queue.isComparing()) {
-            return queue.onPulled(batch, roundStartMillis);
+            return queue.onPulled(batch, roundStart);
         } else if (response instanceof QueueCopyResponse.Compared compared && queue.isComparing()) {
-            return trySetAsideUnknown(queue, compared) ? queue.onCompared(compared, roundStartMillis) : null;
+            return trySetAsideUnknown(queue, compared) ? queue.onCompared(compared, roundStart) : null;
         }
-        queue.onRefused(response, roundStartMillis);
+        queue.onRefused(response, roundStart);
         return null;
     }
 
@@ -240,42 +238,41 @@ public final class VhostReplicator {
             }
             return true;
         } catch (IOException e) {
-            queue.fail(new QueueCopyResponse.Refused(String.valueOf(e.getMessage())), "here", roundStartMillis);
+            queue.fail(new QueueCopyResponse.Refused(String.valueOf(e.getMessage())), "here", roundStart);
             return false;
         }
     }
 
     private void onPutResponse(QueueReplicator queue, QueueCopyResponse response) {
-        copiedCount += queue.onPutResponse(response, roundStartMillis);
+        copiedCount += queue.onPutResponse(response, roundStart);
     }
 
     private void sendToPassive(
             Collection<QueueReplicator> targets,
-            Function<QueueReplicator, @Nullable QueueCopyRequest> requestFactory,
+            Function<QueueReplicator, @Nullable QueueCopyRequest> factory,
             BiConsumer<QueueReplicator, QueueCopyResponse> callback)
             throws IOException {
-        Map<QueueReplicator, QueueCopyRequest> requests = buildRequests(targets, requestFactory);
+        Map<QueueReplicator, QueueCopyRequest> requests = buildRequests(targets, factory);
         if (!requests.isEmpty()) {
             Iterator<QueueCopyResponse> responses =
-                    clusters.sendToPassive(toAddressedRequests(requests)).iterator();
+                    clusters.sendToPassive(addressAll(requests)).iterator();
             requests.keySet().forEach(queue -> callback.accept(queue, responses.next()));
         }
     }
 
     private static Map<QueueReplicator, QueueCopyRequest> buildRequests(
-            Collection<QueueReplicator> targets, Function<QueueReplicator, @Nullable QueueCopyRequest> requestFactory) {
+            Collection<QueueReplicator> targets, Function<QueueReplicator, @Nullable QueueCopyRequest> factory) {
         Map<QueueReplicator, QueueCopyRequest> requests = new LinkedHashMap<>();
-        for (QueueReplicator replicator : targets) {
-            QueueCopyRequest request = requestFactory.apply(replicator);
+        for (QueueReplicator queue : targets) {
+            QueueCopyRequest request = factory.apply(queue);
             if (request != null) {
-                requests.put(replicator, request);
+                requests.put(queue, request);
             }
         }
         return requests;
     }
 
-    private static List<QueueCopyRequest.Addressed> toAddressedRequests(
-            Map<QueueReplicator, QueueCopyRequest> requests) {
+    private static List<QueueCopyRequest.Addressed> addressAll(Map<QueueReplicator, QueueCopyRequest> requests) {
         return requests.entrySet().stream()
                 .map(entry -> new QueueCopyRequest.Addressed(entry.getKey().name, entry.getValue()))
                 .toList();
@@ -285,19 +282,19 @@ public final class VhostReplicator {
     public long syncedUntilMillis() {
         return LongStream.concat(
                         queues.values().stream()
-                                .mapToLong(replicator -> replicator.progress().syncedUntilMillis()),
+                                .mapToLong(queue -> queue.progress().syncedUntilMillis()),
                         deletedQueues.values().stream().mapToLong(DeletedQueue::syncedUntilMillis))
                 .reduce(lastEarlyRemovalAt == 0 ? definitionsSyncedUntil : 0, Math::min);
     }
 
     /** Returns the start time of the last round. */
     public long lastRoundMillis() {
-        return roundStartMillis;
+        return roundStart;
     }
 
     /** Returns whether the definitions of both clusters were identical after the last round. */
     public boolean hasSyncedDefinitions() {
-        return definitionsSyncedUntil == roundStartMillis;
+        return definitionsSyncedUntil == roundStart;
     }
 
     public List<CopyProgress> progress() {
@@ -311,15 +308,14 @@ public final class VhostReplicator {
 
     /** Returns whether the next round should start immediately. */
     public boolean isBehind() {
-        return queues.values().stream()
-                .anyMatch(replicator -> replicator.isBehind() && !definitions.isBlocked(replicator.name));
+        return queues.values().stream().anyMatch(queue -> queue.isBehind() && !definitions.isBlocked(queue.name));
     }
 
     /** Returns the queues that differ between the clusters, or are not quiescent in this mode or a stricter one. */
     public List<String> nonQuiescentQueues(QueueMode mode) {
         return queues.values().stream()
-                .filter(replicator -> !replicator.isQuiescent(mode))
-                .map(replicator -> replicator.name)
+                .filter(queue -> !queue.isQuiescent(mode))
+                .map(queue -> queue.name)
                 .toList();
     }
 }
