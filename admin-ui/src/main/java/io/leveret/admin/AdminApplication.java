@@ -9,9 +9,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationPropertiesScan;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/**
- * Serves the HTTP API and the management UI, and records changes. It holds no broker state, so any number of instances may run.
- */
+/** Serves the HTTP API and management UI, and records changes. Holds no broker state, so many instances may run. */
 @SpringBootApplication
 @ConfigurationPropertiesScan
 @EnableScheduling

@@ -43,12 +43,7 @@ class LoginConfiguration {
         return new OidcClient(Objects.requireNonNull(settings.sso()), clock);
     }
 
-    /**
-     * Parses the login settings.
-     *
-     * @param env looks up a variable, and returns an empty string if it is not set
-     * @throws InvalidSettingsException if a value is malformed
-     */
+    /** Parses and validates the settings. {@code env} returns an empty string for an unset variable. */
     static LoginSettings read(UnaryOperator<String> env) {
         boolean hasBasicAuth = !flag(env, "LEVERET_ADMIN_DISABLE_BASIC_AUTH");
         // As in RabbitMQ, single sign-on replaces the password form unless both are explicitly enabled.

@@ -103,12 +103,7 @@ public final class LeveretCluster
         });
     }
 
-    /**
-     * Runs {@code rabbitmqctl -q} against a running node.
-     *
-     * @return its standard output
-     * @throws IllegalStateException if the command fails
-     */
+    /** Runs {@code rabbitmqctl -q} and returns its stdout. Throws {@link IllegalStateException} if it fails. */
     public String rabbitmqctl(String... arguments) {
         return run(cluster -> cluster.runCtl(List.of(arguments)));
     }

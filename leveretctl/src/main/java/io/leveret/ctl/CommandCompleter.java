@@ -71,9 +71,7 @@ public final class CommandCompleter {
         return CommandLineParser.listedOptions(verb).stream();
     }
 
-    /**
-     * Returns the sorted candidates. Names with control characters are omitted, because the shell would print them raw.
-     */
+    /** Returns the sorted candidates, omitting names with control characters, which the shell would print raw. */
     List<String> candidates() {
         Collection<String> values = pendingOption == null && prefix.startsWith("-")
                 ? knownOptions().map(option -> "--" + option.name()).toList()

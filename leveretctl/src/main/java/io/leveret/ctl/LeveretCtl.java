@@ -25,10 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The command-line tool for a Leveret cluster. Commands, options, output and exit codes match rabbitmqctl. The program
- * sends its requests to the control API of one node.
- */
+/** The rabbitmqctl-compatible CLI for a Leveret cluster. Sends its requests to the control API of one node. */
 public final class LeveretCtl {
     private static final int DEFAULT_TIMEOUT_SECONDS = 60;
 
@@ -47,7 +44,6 @@ public final class LeveretCtl {
         this.program = env.getOrDefault("LEVERET_CTL_NAME", "leveretctl");
     }
 
-    /** Runs one command, and exits with its status. */
     public static void main(String[] args) {
         SecurityProviders.preferHmac();
         PrintStream out = utf8Stream(FileDescriptor.out);

@@ -11,10 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Training run for class data sharing: runs common commands against a stub node on a free loopback port, so that
- * {@code bin/leveretctl} can archive the loaded classes.
- */
+/** Runs common commands against a loopback stub node, so that {@code bin/leveretctl} can build its CDS archive. */
 public final class Training {
     private static final byte[] STUB_RESPONSE = """
             [{"name": "a", "running": true, "messages": 1, "rate": 0.5, "tags": [], "ports": [],

@@ -64,10 +64,7 @@ public final class Training {
         Runtime.getRuntime().halt(status);
     }
 
-    /**
-     * Warms up the JIT on the message path before clients connect. Failures are only logged, but a fatal error such as
-     * a failed fsync halts the process.
-     */
+    /** Warms up the JIT before clients connect. Failures are only logged, unless fatal, such as a failed fsync. */
     @SuppressWarnings("IllegalCatch") // the warm-up is optional
     static void warmUp(int messages) {
         LOG.info("warming up with {} messages", messages);

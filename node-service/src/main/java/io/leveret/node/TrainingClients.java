@@ -12,10 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The client workload of a training run. The JIT compiles only branches that were executed, so the clients switch nodes
- * often. Not thread-safe.
- *
- * @param ports the AMQP port of each node
+ * The client workload of a training run, given the AMQP port of each node. The JIT compiles only branches that were
+ * executed, so the clients switch nodes often. Not thread-safe.
  */
 record TrainingClients(String host, List<Integer> ports, String password) {
     /** Number of ways to connect a publisher and a consumer, each to the leader or to a mirror. */

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses sizes with the units of RabbitMQ 3.13: {@code 50M} and {@code 50MB} are decimal, {@code 2Gi} and {@code 2GiB} binary. */
+/** Parses sizes as RabbitMQ 3.13 does: 50M and 50MB are decimal, and 2Gi and 2GiB are binary. */
 public final class ByteSize {
     private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,18})\\s*([a-zA-Z]*)");
     private static final Map<String, Long> UNITS = Map.ofEntries(

@@ -21,10 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Builds operator-friendly messages from exceptions. Many JDK exceptions have no message, or only a path or host name,
- * and convey the rest through their class. Deterministic.
- */
+/** Describes exceptions for operators, since many JDK exceptions carry only a path or no message. Deterministic. */
 public final class Causes {
     private static final int MILLIS_PER_SECOND = 1_000;
 
@@ -57,12 +54,7 @@ public final class Causes {
                 + (millis % MILLIS_PER_SECOND == 0 ? timeout.toSeconds() + " s" : millis + " ms");
     }
 
-    /**
-     * Describes why a request got no response.
-     *
-     * @param target a node or an address, without credentials
-     * @param timeout the response timeout, not the connect timeout
-     */
+    /** Describes why a request got no response within {@code timeout}. {@code target} must not hold credentials. */
     public static String requestFailed(Object target, Duration timeout, Throwable error) {
         Throwable cause = unwrap(error);
         if (cause instanceof HttpConnectTimeoutException) {

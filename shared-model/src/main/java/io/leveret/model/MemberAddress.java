@@ -4,11 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * A node's name and the address at which other nodes, the admin and the CLI reach it.
- *
- * @param host a host name or an address on the cluster interface; IPv6 addresses are in brackets
- */
+/** A node's name and the address at which peers, the admin and the CLI reach it. An IPv6 host is in brackets. */
 public record MemberAddress(
         NodeName name, String host, int linkPort, int hazelcastPort, int raftPort, int controlPort) {
     /** The default port of the control API. */
@@ -46,11 +42,7 @@ public record MemberAddress(
                         Values.port(parts[4]));
     }
 
-    /**
-     * Parses a comma-separated list. A blank string yields an empty list.
-     *
-     * @throws IllegalArgumentException if an entry is malformed
-     */
+    /** Parses a comma-separated list, which may be blank. Throws {@link IllegalArgumentException} if malformed. */
     public static List<MemberAddress> parseAll(String list) {
         return list.isBlank()
                 ? List.of()

@@ -29,11 +29,7 @@ public final class Networks {
         }
     }
 
-    /**
-     * Parses a comma-separated list of addresses and networks such as {@code 10.0.0.0/8}.
-     *
-     * @throws IllegalArgumentException if an entry is invalid; the message names the entry
-     */
+    /** Parses a list like {@code ::1,10.0.0.0/8}. Throws an {@link IllegalArgumentException} naming any bad entry. */
     public Networks(String list) {
         networks = Stream.of(list.split(",", -1))
                 .map(String::strip)

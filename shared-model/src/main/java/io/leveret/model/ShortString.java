@@ -15,12 +15,7 @@ public final class ShortString {
                 || (text.length() <= BYTES_MAX && text.getBytes(StandardCharsets.UTF_8).length <= BYTES_MAX);
     }
 
-    /**
-     * Validates the length of a string, and returns the string.
-     *
-     * @param label the label for the error message, such as "routing key"
-     * @throws IllegalArgumentException if the string is too long
-     */
+    /** Returns the text if it fits, and otherwise throws an {@link IllegalArgumentException} that names the label. */
     public static String checked(String label, String text) {
         if (!fits(text)) {
             throw new IllegalArgumentException(label + " is longer than " + BYTES_MAX + " bytes");

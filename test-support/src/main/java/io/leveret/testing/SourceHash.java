@@ -3,10 +3,7 @@ package io.leveret.testing;
 import java.io.IOException;
 import java.util.zip.CRC32;
 
-/**
- * A hash of the source trees in git's index. It selects the test slice and the varying seeds, so that a run is
- * reproducible. Thread-safe.
- */
+/** A hash of the sources in git's index. It selects the test slice and varying seeds reproducibly. Thread-safe. */
 public final class SourceHash {
     /** The system property that overrides the hash. */
     static final String PROPERTY = "source.hash";

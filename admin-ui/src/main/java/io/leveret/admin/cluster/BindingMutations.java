@@ -8,11 +8,7 @@ public final class BindingMutations {
 
     private BindingMutations() {}
 
-    /**
-     * Returns the path of all bindings between a source and a destination.
-     *
-     * @param kind {@code q} for a queue, {@code e} for an exchange
-     */
+    /** Returns the path of all bindings from a source to a queue (kind {@code q}) or an exchange ({@code e}). */
     public static ControlPath path(String vhost, String source, String kind, String destination) {
         return ControlPath.of("bindings", vhost, "e", source, kind, destination);
     }

@@ -7,10 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads from the cluster. docs/internals/control-api.md describes the paths and the records.
- *
- * <p>Every method throws {@link BrokerRefusedException} when a node refuses the request, and
- * {@link BrokerUnavailableException} when no node responds.
+ * Reads from the cluster (see docs/internals/control-api.md). Every method throws {@link BrokerRefusedException} when a
+ * node refuses the request, and {@link BrokerUnavailableException} when no node responds.
  */
 public interface BrokerQueries {
     <T> List<T> list(ControlPath path, Class<T> elementType);
@@ -18,10 +16,8 @@ public interface BrokerQueries {
     <T> T get(ControlPath path, Class<T> type);
 
     /**
-     * Fetches an object from the named node, without falling back to another one.
-     *
-     * @param node the node's name, or empty for any node
-     * @param onResponse receives the name of the responding node, even if that node refuses the request
+     * Fetches an object from the named node without failover, or from any node if the name is empty. {@code onResponse}
+     * receives the name of the responding node, even if it refuses the request.
      */
     <T> T getFrom(String node, ControlPath path, Class<T> type, Consumer<String> onResponse);
 

@@ -7,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMutations {
     private ClusterMutations() {}
 
-    /**
-     * Distributes queue replicas and leaders evenly across the nodes.
-     *
-     * @param criterion {@code number} or {@code load}; null means {@code number}
-     */
+    /** Balances queue replicas and leaders across the nodes, by {@code number} (the default) or by {@code load}. */
     public static Mutation rebalance(@Nullable String criterion, boolean leadersOnly) {
         return Mutation.action(
                 "rebalance",

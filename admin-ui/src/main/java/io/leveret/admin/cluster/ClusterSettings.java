@@ -10,16 +10,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The addresses of the nodes, and the secret that signs requests to them.
+ * The control addresses ({@code host:port}) of the nodes, and the secret that signs requests to them.
  *
- * @param nodes control addresses, {@code host:port}
- * @param secret the secret itself; empty when it is in a file
- * @param secretFile the file that contains the secret; empty if {@code secret} is used
+ * @param secret empty if {@code secretFile} is used, and vice versa
  * @param requireTls whether to reject nodes that do not offer TLS
  * @param connectTimeout how long to wait for a connection before the next node is tried
- * @param queryTimeout how long to wait for a query's response
- * @param commandTimeout timeout for a change or login; longer than a node's own timeouts for consensus and for
- *     authentication backends
+ * @param commandTimeout for a change or login; longer than a node's own consensus and backend timeouts
  */
 @ConfigurationProperties("leveret")
 public record ClusterSettings(
@@ -31,11 +27,7 @@ public record ClusterSettings(
         @DefaultValue("10s") Duration queryTimeout,
         @DefaultValue("30s") Duration commandTimeout) {
 
-    /**
-     * Returns the cluster secret. As on the nodes, the file takes precedence over the setting.
-     *
-     * @throws IllegalStateException when neither the secret nor a readable file is given
-     */
+    /** Returns the cluster secret, or throws if none is available. As on the nodes, the file takes precedence. */
     public String sharedSecret() {
         if (secretFile.isBlank()) {
             if (!secret.isBlank()) {

@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Immutable snapshot of the nodes' states and the resulting health of the cluster. */
 public final class ClusterState {
     /**
-     * Describes the outage of a node, as observed by this admin.
+     * The outage of a node, as observed by this admin.
      *
-     * @param noticedAt when this admin first saw the node down
-     * @param leaderCount number of queues that the node led before; null if this admin did not see it go down
+     * @param leaderCount number of queues that the node led; null if this admin did not see it go down
      */
     public record Outage(Instant noticedAt, @Nullable Integer leaderCount) {}
 

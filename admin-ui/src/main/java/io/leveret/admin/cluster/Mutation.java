@@ -8,10 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A change to the cluster, represented as a value that can be recorded, displayed and sent.
  *
  * @param verb the action as the history shows it: "save", "delete", "purge"
- * @param subject the object that changes
- * @param method the HTTP method
  * @param body a record or a map, sent as JSON; null for none
- * @param headers additional request headers
  */
 public record Mutation(
         String verb,
@@ -22,10 +19,8 @@ public record Mutation(
         Map<String, String> headers) {
 
     /**
-     * The target of a mutation.
+     * The target of a mutation, such as a policy or queue. The vhost is empty for a cluster-wide object.
      *
-     * @param kind "policy", "queue", …
-     * @param vhost empty for a cluster-wide object
      * @param statePath the path from which the history reads the object's state; null if there is none
      */
     public record Subject(

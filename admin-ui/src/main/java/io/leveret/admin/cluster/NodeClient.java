@@ -180,7 +180,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
         return new CommandResponse(response.status(), response.header("Location"), bodyText(response));
     }
 
-    /** Queries the other nodes in turn, and prefers the first whose response passes the test from now on. */
+    /** Queries the other nodes in turn, and switches to the first one whose response satisfies the predicate. */
     <T> void switchNode(ControlPath path, Class<T> type, Predicate<T> isBetter) {
         Call call = new Call("GET", path, new byte[0], Map.of(), false);
         int first = preferredIndex.get();

@@ -15,9 +15,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Polls the state of the nodes, even while no page is open, and records when each one went down. The metadata has no
- * timestamp for that, and without a majority it does not record the loss at all.
- *
- * <p>Thread-safe. Bound: one entry per node.
+ * such timestamp, and records nothing without a majority. Thread-safe. Bound: one entry per node.
  */
 @Component
 @Lazy(false)

@@ -16,11 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Fetches the queue list piecewise: see docs/operating/management-ui.md.
+ * Fetches the queue list incrementally: see docs/operating/management-ui.md. Thread-safe.
  *
- * <p>The status bar needs the queue groups on every page refresh, so they are cached for five times as long as they
- * took to fetch. A small cluster is therefore shown up to date, and a large one spends little time on the management
- * UI. A change made through this admin clears the cache. Thread-safe.
+ * <p>The status bar needs the queue groups on every refresh, so they are cached for five times their fetch time, or
+ * until this admin makes a change. A small cluster thus appears up to date, and a large one is not overloaded.
  */
 @Component
 public class QueueList implements ClusterCache {

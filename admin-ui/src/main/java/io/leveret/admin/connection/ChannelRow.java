@@ -4,7 +4,6 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.ChannelView;
 import io.leveret.model.view.MessageStats;
 
-/** A row of the channel list. */
 public record ChannelRow(ChannelView channel) {
     public String name() {
         return channel.name();

@@ -12,9 +12,8 @@ import org.springframework.security.concurrent.DelegatingSecurityContextExecutor
 import org.springframework.stereotype.Component;
 
 /**
- * Runs an import from the UI on a background thread, so that no proxy times out the browser's request. The node
- * finishes the import even if this admin exits. Thread-safe. Bound: one import at a time, and the outcome of the last
- * one.
+ * Runs UI imports in the background, so that no proxy times out the request. The node finishes an import even if this
+ * admin exits. Thread-safe. Bound: one import at a time, and the last outcome.
  */
 @Component
 class BackgroundImports {

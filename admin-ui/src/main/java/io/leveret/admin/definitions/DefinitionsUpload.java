@@ -8,11 +8,7 @@ import io.leveret.model.view.ImportReport;
 import java.util.List;
 import java.util.Map;
 
-/**
- * An uploaded definitions file.
- *
- * @param vhost the target vhost, or empty for the whole cluster
- */
+/** An uploaded definitions file, to be imported into a vhost or, if that is empty, into the whole cluster. */
 record DefinitionsUpload(String vhost, Map<String, Object> definitions) {
     static List<ImportProgress> importsInProgress(BrokerQueries queries) {
         return queries.list(ControlPath.of("imports"), ImportProgress.class);

@@ -25,11 +25,9 @@ import org.springframework.transaction.TransactionException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Records every change in the history, first before it is sent and then with its result. A row therefore exists even if
- * no node records the change, because none is reachable or the node runs release 1.0.0.
- *
- * <p>A failure of the history database must not block an operator. In that case the error is logged, and the change is
- * applied unrecorded.
+ * Records every change in the history, before it is sent and again with its result. A row thus exists even if no node
+ * records the change, because none is reachable or the node runs release 1.0.0. A database failure must not block an
+ * operator, so it is only logged, and the change is applied unrecorded.
  */
 @Component
 @Primary

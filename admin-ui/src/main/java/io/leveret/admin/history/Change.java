@@ -19,10 +19,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A history row: either a copy of a timeline entry, or this admin's local record of a change that it sent. The local
- * record remains if no node recorded the change.
- */
+/** A history row: a copy of a timeline entry or, until a node records the change, this admin's own record of it. */
 @Entity
 @Table(name = "change_made")
 public class Change {

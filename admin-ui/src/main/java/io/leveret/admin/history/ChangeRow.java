@@ -19,11 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * A change or cluster event as displayed in the history, with the keys that changed.
- *
- * @param entry the part of the timeline entry that the current user may see
- */
+/** A change or cluster event in the history list. {@code entry} is restricted to what the current user may see. */
 public record ChangeRow(Change change, TimelineEntry entry) {
     ChangeRow(Change change) {
         this(change, change.toEntry());

@@ -27,9 +27,7 @@ public class History implements DeletionLog {
         this.importer = importer;
     }
 
-    /**
-     * A history filter. An empty {@code kind} selects everything, and an empty {@code name} all objects of the kind.
-     */
+    /** A history filter. An empty {@code kind} or {@code name} matches all. */
     record Selection(String kind, String vhost, String name) {}
 
     /** @param isCurrent false if the rows may be stale because the timeline could not be fetched */

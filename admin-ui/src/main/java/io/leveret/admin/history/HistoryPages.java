@@ -46,10 +46,7 @@ class HistoryPages {
         return "history/list";
     }
 
-    /**
-     * Reverts a policy change without confirmation. Intended for scripts: the UI's buttons submit a
-     * {@link PolicyVersion} instead.
-     */
+    /** Reverts a policy change without confirmation, for scripts. The UI submits a {@link PolicyVersion} instead. */
     @PostMapping("/history/{id}/undo")
     String undo(@PathVariable String id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
         ChangeRow row = history.findById(id).orElse(null);

@@ -68,10 +68,7 @@ class HistoryWriter {
         changes.saveAll(changed);
     }
 
-    /**
-     * Links the entry to the row that this admin wrote if it sent the change before its own upgrade to an already
-     * upgraded node. The row is otherwise unchanged. Returns whether there was such a row.
-     */
+    /** Links the entry to the row that this admin wrote for the same change before it was upgraded, if there is one. */
     private boolean tryLinkLegacyRow(TimelineEntry entry) {
         Change legacyRow = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? findLegacyRow(entry) : null;
         if (legacyRow != null) {

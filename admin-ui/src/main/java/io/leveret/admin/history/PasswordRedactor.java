@@ -10,8 +10,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Redacts passwords from the history, both in URIs (shovels, upstreams) and in fields whose name contains "password".
- * The history has a wider audience and a longer life than the objects themselves.
+ * Redacts passwords in URIs (shovels, upstreams) and in fields whose name contains "password", because the history is
+ * more widely visible and longer-lived than the objects themselves.
  */
 final class PasswordRedactor {
     private static final String PLACEHOLDER = "(not stored)";

@@ -22,9 +22,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Samples the cluster totals for the charts. The last ten minutes are held in memory at five-second intervals (longer
- * with many queues), and the last week in the database at one-minute intervals. A failed poll leaves a gap in the
- * chart, not a zero.
+ * Samples the cluster totals for the charts: every five seconds (less often with many queues) for the last ten minutes,
+ * in memory, and every minute for the last week, in the database. A failed poll leaves a gap, not a zero.
  */
 @Component
 @Lazy(false)

@@ -29,10 +29,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/**
- * Redirects the browser to the identity provider, and handles the callback. No session is needed, so the callback may
- * reach a different admin.
- */
+/** Redirects to the identity provider and handles the callback. Stateless, so any admin can serve the callback. */
 @Controller
 class SsoPages {
     private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(15);

@@ -20,10 +20,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/**
- * Serves the health checks. They target the node given by the {@code node} parameter, or else the admin's own node, if
- * any.
- */
+/** Serves the health checks for the node given in the {@code node} parameter, or else the admin's own node, if any. */
 @Api
 class HealthApi {
     /** Names the checked node. It is a header because scripts compare the body with RabbitMQ's. */

@@ -11,10 +11,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Exposes the admin process's Prometheus metrics. The endpoint is unauthenticated, so it reveals nothing about the
- * cluster. Each node serves its own metrics.
- */
+/** Exposes the admin's own Prometheus metrics. The endpoint is unauthenticated, so it omits all cluster data. */
 @RestController
 class AdminMetrics {
     private static final MediaType TEXT_FORMAT = MediaType.parseMediaType("text/plain; version=0.0.4; charset=utf-8");

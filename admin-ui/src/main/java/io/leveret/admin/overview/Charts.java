@@ -107,10 +107,7 @@ class Charts {
                 : samples.values().get(index);
     }
 
-    /**
-     * Averages over {@link #RATE_WINDOW_MILLIS}. Nodes do not read their counters exactly at the sample times, so a
-     * shorter window would be noisy.
-     */
+    /** Averages over a window, because nodes do not read their counters exactly at the sample times. */
     private static double perSecond(MessageStats stats, Counter counter, int index) {
         MessageStats.Count count = stats.counts().get(counter);
         Samples samples = count == null ? null : count.rate().samples();

@@ -41,9 +41,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/**
- * Admin &gt; Cluster: shows replica placement across nodes, and offers cluster-wide actions. Also serves node pages.
- */
+/** Admin &gt; Cluster: shows replica placement, and offers cluster-wide actions. Also serves the node pages. */
 @Page
 class ClusterPage {
     private static final int MAX_PLACEMENT_ROWS = 30;

@@ -21,9 +21,7 @@ public record LossRow(NodeLoss loss, String shortNode) {
         return loss.isHarmless() ? "" : "risk";
     }
 
-    /**
-     * Describes the impact, e.g. "If rabbit2 is lost: 2 queues would lack unsynchronised messages (182,688 in all)."
-     */
+    /** Describes the impact, such as "If rabbit2 is lost: 2 queues would lack unsynchronised messages." */
     public String sentence() {
         List<String> parts = new ArrayList<>();
         if (loss.unavailable() > 0) {

@@ -81,10 +81,7 @@ public record NodeRow(NodeView node) {
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapMax() : stats.memoryLimit();
     }
 
-    /**
-     * Whether the heap is the tighter limit. False for nodes of earlier releases, which do not report their heap, and
-     * for nodes that are already above the watermark.
-     */
+    /** Whether the heap is the tighter limit. False if no heap is reported, or usage exceeds the watermark. */
     private static boolean isLimitedByHeap(NodeFigures stats) {
         Long heap = stats.heapMax();
         Long limit = stats.memoryLimit();

@@ -12,11 +12,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * A row of the replica matrix, which shows a queue's replica on each node.
- *
- * @param cells one per node, in node order
- */
+/** A row of the replica matrix, which shows a queue's replicas, with one cell per node in node order. */
 public record RiskRow(String name, QueueSafety safety, List<Cell> cells) {
 
     /** The state of the queue's replica on one node, or "no copy". */

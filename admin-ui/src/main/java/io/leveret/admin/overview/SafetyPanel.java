@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The "What is safe" panel of the overview page.
+ * The "What is safe" panel of the overview page. Unsafe queues are grouped by reason, worst first.
  *
- * @param groups the unsafe queues, grouped by reason, worst first
- * @param losses the impact of losing each node; empty if any loss would stop all queues, or if some queue has no valid
- *     forecast
+ * @param losses the impact of losing each node; empty if any loss would stop all queues, or a forecast is missing
  * @param isUrgent whether to show the panel above the totals. Queues that were never mirrored are not urgent.
  */
 public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses, String others, boolean isUrgent) {
@@ -30,11 +28,7 @@ public record SafetyPanel(Pill summary, List<Group> groups, List<LossRow> losses
     /** A link to a queue. */
     public record Example(String name, String link) {}
 
-    /**
-     * A group of queues that are unsafe for the same reason, and need the same remedy.
-     *
-     * @param finding such as "33 queues have no mirroring policy"
-     */
+    /** Queues that are unsafe for the same reason, with a finding such as "33 queues have no mirroring policy". */
     public record Group(SafetyReason reason, String finding, List<Example> examples, String advice) {
         public Pill verdict() {
             return Verdicts.pill(reason.verdict());

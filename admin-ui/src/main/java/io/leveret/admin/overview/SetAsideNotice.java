@@ -8,11 +8,7 @@ import io.leveret.model.view.SetAsideView;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A notice about the messages that one node has set aside. It includes queue names from all vhosts.
- *
- * @param more the number of queues that are not listed, as text; empty if all are listed
- */
+/** A notice about the messages that a node has set aside, in all vhosts. {@code more} counts any unlisted queues. */
 public record SetAsideNotice(String name, String title, List<Row> rows, String more) {
     /** The set-aside messages of one queue. */
     public record Row(String id, String what, String reason) {}

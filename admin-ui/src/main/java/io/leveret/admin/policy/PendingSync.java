@@ -7,11 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/**
- * The queues of one policy whose mirrors wait for a manual synchronisation.
- *
- * @param policy empty if only an operator policy applies
- */
+/** A policy's queues that await manual synchronisation. {@code policy} is empty if only an operator policy applies. */
 public record PendingSync(String vhost, String policy, long queues) {
     private static final int MAX_ENTRIES = 10;
 

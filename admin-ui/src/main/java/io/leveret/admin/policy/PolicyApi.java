@@ -29,10 +29,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 
-/**
- * Serves /api/policies and /api/operator-policies. The nodes validate definitions; this class only checks the required
- * fields.
- */
+/** Serves /api/policies and /api/operator-policies. Checks only for required fields; the nodes validate the rest. */
 @Api
 class PolicyApi {
     private static final String POLICIES = "policies";

@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.DigestUtils;
 
 /**
- * Identifies the policy and effects that the user has confirmed. The form remains editable below the prompt, so this is
- * submitted as a hidden field. It only guards against mistakes, since the API lets the user save anything.
+ * Identifies the policy and effects that the user has confirmed, in a hidden field, because the form remains editable
+ * below the prompt. It only guards against mistakes, since the API lets the user save anything.
  *
  * @param policy a digest of the form
- * @param counts the numbers of moves and risks that were displayed; empty if there was no preview. Byte counts are
- *     excluded, because they change constantly.
+ * @param counts the displayed numbers of moves and risks, if any. Byte counts change constantly, and are excluded.
  */
 record PolicyConfirmation(String policy, List<Integer> counts) {
 

@@ -15,10 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values and validation errors of the "Add / update a policy" form. Immutable: each action returns a new form.
- *
- * @param rows the definition. A row's type is derived from its key, because policies allow only known keys.
- * @param faults the validation errors
+ * The values and validation errors of the "Add / update a policy" form. A row's type is derived from its key, because
+ * policies allow only known keys. Immutable: each action returns a new form.
  */
 public record PolicyForm(
         String vhost,

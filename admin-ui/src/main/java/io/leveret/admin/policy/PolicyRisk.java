@@ -5,12 +5,7 @@ import io.leveret.model.control.PolicyPreview;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * One type of risk that a policy change poses, apart from moving and dropping replicas.
- *
- * @param sentence the description for the preview
- * @param buttonText a short form of the description, for the confirmation button
- */
+/** A risk of a policy change, other than moving or dropping replicas, with its preview and button labels. */
 record PolicyRisk(int count, String sentence, String buttonText) {
 
     /** Returns every type of risk, always in the same order. */

@@ -9,11 +9,7 @@ import io.leveret.model.control.PolicyPreview;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The content of the "If you save this" panel.
- *
- * @param note displayed if no preview is available; otherwise empty
- */
+/** The content of the "If you save this" panel. {@code note} is empty unless no preview is available. */
 public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queues, String note, String confirmation) {
 
     /** A formatted number and its label. */
@@ -21,10 +17,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
 
     private static final int MAX_LISTED_QUEUES = 20;
 
-    /**
-     * Copying up to this much needs no confirmation. It takes seconds and is lossless, and tutorials expect a first
-     * mirroring policy to be saved with one click.
-     */
+    /** Smaller copies take seconds and need no confirmation, as tutorials save a first policy with one click. */
     private static final long LARGE_COPY_BYTES = 100_000_000;
 
     static PreviewPanel note(String note) {
@@ -61,10 +54,7 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         }
     }
 
-    /**
-     * Describes where the policy fails to provide the protection that it specifies. No queue becomes less safe, so no
-     * confirmation is needed.
-     */
+    /** Describes the protection that the policy specifies but does not achieve. This needs no confirmation. */
     static List<String> shortfalls(PolicyPreview preview) {
         List<String> shortfalls = new ArrayList<>();
         Integer unsynchronised = preview.unsynchronised();

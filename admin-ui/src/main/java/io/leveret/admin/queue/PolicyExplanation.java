@@ -21,10 +21,9 @@ final class PolicyExplanation {
     private PolicyExplanation() {}
 
     /**
-     * An effective key and its value.
+     * An effective key and its value. The link to the policy is empty if the value comes from an argument.
      *
      * @param from the source, such as "policy ha", "operator policy cap" or "queue argument x-message-ttl"
-     * @param link a link to the policy; empty if the value comes from an argument
      */
     record Row(String key, String value, String from, String link, String why) {}
 

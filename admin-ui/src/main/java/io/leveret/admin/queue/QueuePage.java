@@ -74,9 +74,7 @@ class QueuePage {
         return page(vhost, name, frame, model);
     }
 
-    /**
-     * Handles all forms of the page. The queue's name is a form field, because not every name can be part of a path.
-     */
+    /** Handles all forms of the page. The queue name is a form field, because not every name is valid in a path. */
     @PostMapping("/queue")
     String submit(
             @RequestParam("in") String vhost,

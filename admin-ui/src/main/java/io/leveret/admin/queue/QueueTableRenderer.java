@@ -132,13 +132,11 @@ final class QueueTableRenderer {
         return html.element("span", pill.text(), "class", "pill " + pill.kind(), "title", pill.title());
     }
 
-    /** Opens an element for a replica. The caller must close it. */
     private HtmlBuilder openReplica(String tag, ReplicaBadge badge) {
         return html.open(tag, "class", "copy " + badge.kind(), "title", badge.title())
                 .text(badge.shortNode() + badge.stateSuffix());
     }
 
-    /** Opens a table cell. The caller must close it. */
     private HtmlBuilder openCell(String label, String css) {
         return html.open("td", "role", "cell", "data-label", label, "class", css);
     }

@@ -6,10 +6,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Strips the statistics from a queue's JSON for {@code disable_stats}, except for the totals if
- * {@code enable_queue_totals} is also set.
- */
+/** Strips a queue's statistics for {@code disable_stats}, but keeps the totals for {@code enable_queue_totals}. */
 final class QueueWithoutStatistics {
     private static final List<String> BASIC_FIELDS = List.of(
             "arguments",

@@ -16,12 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The safety assessment of a queue, as displayed in the UI. The verdict and forecasts come from the responding node.
- * The admin only downgrades them, based on conditions that the metadata does not record: alarms, and paused or
- * unresponsive nodes.
+ * The safety assessment of a queue. The verdict and forecasts come from the responding node. The admin only downgrades
+ * them, for conditions that the metadata does not record: alarms, and paused or unresponsive nodes.
  *
  * @param replicas the replicas, leader first
- * @param names the queues that this assessment covers: the queue itself, or all queues of the group that it represents
+ * @param names the queues covered: the queue itself, or all queues of the group that it represents
  */
 public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterState cluster, List<String> names) {
 

@@ -12,14 +12,11 @@ import java.util.Optional;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
-/**
- * Compresses and encrypts a string, bound to an owner, so that only an admin with the cluster secret can read or forge
- * it. Thread-safe.
- */
+/** Compresses, encrypts and authenticates a string with the cluster secret, bound to an owner. Thread-safe. */
 public final class CookieCipher {
     private final AesGcm cipher;
 
-    /** @param purpose a label from which, together with the secret, a separate key is derived */
+    /** @param purpose a label that is combined with the secret, so that each use has its own key */
     public CookieCipher(String purpose, String secret) {
         byte[] key = Digests.sha256().digest(utf8("leveret " + purpose + "\n" + secret));
         cipher = AesGcm.withRandomNonces(key, new SecureRandom()::nextBytes);

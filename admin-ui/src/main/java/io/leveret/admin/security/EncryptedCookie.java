@@ -9,10 +9,7 @@ import org.springframework.web.util.WebUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * A browser-session cookie with an expiry time, which only the cluster's admins can read or write. A long value is
- * split across several cookies. Thread-safe.
- */
+/** An encrypted, expiring browser-session cookie. A long value is split across several cookies. Thread-safe. */
 public final class EncryptedCookie<T> {
     /** Maximum encoded length. Together with the other headers, it fits in HAProxy's default 16 kB buffer. */
     static final int MAX_CHARS = 10_000;

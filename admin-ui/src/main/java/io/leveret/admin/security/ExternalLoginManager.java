@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
-/**
- * Creates, validates and renews the UI logins of users from LDAP, an HTTP service or an identity provider. Thread-safe.
- */
+/** Creates, validates and renews UI logins from LDAP, an HTTP service or an identity provider. Thread-safe. */
 @Component
 public class ExternalLoginManager {
     /** A token is renewed this long before it expires, or halfway through its lifetime if that is later. */
@@ -48,9 +46,8 @@ public class ExternalLoginManager {
     }
 
     /**
-     * Creates the login for a user who was authenticated by an external backend.
+     * Creates the login for a user of an external backend. {@code tokens} is null for a password login.
      *
-     * @param tokens null for a password login
      * @throws LoginFailedException if the user may not use the UI, or if the login does not fit in the cookies
      */
     ExternalLogin createLogin(AuthenticatedUser user, @Nullable Tokens tokens) {
@@ -92,10 +89,8 @@ public class ExternalLoginManager {
     }
 
     /**
-     * Validates the access token with the cluster, and replaces the browser's current login.
-     *
-     * @return false if the cluster refuses the token
-     * @throws LoginFailedException for the same reasons as {@link #createLogin}
+     * Validates the access token with the cluster, and replaces the browser's current login. Returns false if the
+     * cluster refuses the token, and throws for the same reasons as {@link #createLogin}.
      */
     public boolean logIn(Tokens tokens, HttpServletRequest request, HttpServletResponse response) {
         Optional<ExternalLogin> login =
@@ -108,11 +103,9 @@ public class ExternalLoginManager {
     }
 
     /**
-     * Returns the user with up-to-date permissions, or empty if the login is no longer valid. Expiry is determined by
-     * the node's clock alone.
+     * Returns the user with up-to-date permissions, or empty if the login is revoked or expired by the node's clock.
      *
-     * @throws ProviderException if the token has expired and the provider is unavailable. The login resumes when it
-     *     recovers.
+     * @throws ProviderException if the token has expired and the provider is down. The login resumes on recovery.
      */
     public Optional<AuthenticatedUser> currentUser(
             ExternalLogin login, HttpServletRequest request, HttpServletResponse response) {

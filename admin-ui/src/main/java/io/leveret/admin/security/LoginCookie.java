@@ -17,11 +17,9 @@ import org.springframework.security.core.userdetails.UsernameNotFoundException;
 import org.springframework.security.web.authentication.rememberme.TokenBasedRememberMeServices;
 
 /**
- * Makes an internal user's login valid on every admin of the cluster, because a load balancer may send each request to
- * a different one. An admin that has no session for the browser creates one from this cookie.
- *
- * <p>The cookie holds the user name and an expiry time. It is signed with the cluster secret and the user's stamp, so
- * changing the password or tags invalidates it.
+ * Makes an internal user's login valid on every admin behind a load balancer. An admin that has no session for the
+ * browser creates one from this cookie, which holds the user name and an expiry time. It is signed with the cluster
+ * secret and the user's stamp, so changing the password or tags invalidates it.
  */
 final class LoginCookie extends TokenBasedRememberMeServices {
     static final Duration VALIDITY = Duration.ofHours(8);
@@ -54,10 +52,7 @@ final class LoginCookie extends TokenBasedRememberMeServices {
         }
     }
 
-    /**
-     * Removes an internal user's login and session cookies. The session may be on another admin, where it cannot be
-     * invalidated from this one.
-     */
+    /** Removes an internal user's login cookie, and the session cookie too, as the session may be on another admin. */
     static void clear(HttpServletRequest request, HttpServletResponse response) {
         response.addCookie(EncryptedCookie.newCookie(NAME, "", request));
         ServletContext context = request.getServletContext();

@@ -9,10 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.springframework.stereotype.Component;
 
-/**
- * Passes the reason for a failed login to the login page in a cookie. A URL parameter would let anyone inject text into
- * that page.
- */
+/** Passes a login error to the login page in a cookie, because a URL parameter would let anyone inject text. */
 @Component
 public class LoginFailureCookie {
     private static final Duration VALIDITY = Duration.ofMinutes(5);

@@ -4,11 +4,8 @@ import io.leveret.admin.sso.SsoSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login methods that are enabled. Bearer tokens need no setting in the admin.
- *
- * @param hasBasicAuth whether the HTTP API accepts passwords
- * @param hasPasswordForm whether the management UI accepts passwords
- * @param sso null if single sign-on is disabled
+ * The enabled login methods: passwords for the HTTP API ({@code hasBasicAuth}), passwords for the UI, and single
+ * sign-on (null if disabled). Bearer tokens need no setting in the admin.
  */
 public record LoginSettings(
         boolean hasBasicAuth,

@@ -12,10 +12,7 @@ public final class RequestBodyLimiter {
     /** A body up to this size needs no reservation. A login form is far smaller. */
     public static final int SMALL_BODY_BYTES = 16 << 10;
 
-    /**
-     * A body is held as bytes, as text, as parsed values and as the request to a node, partly in buffers that grow by
-     * doubling.
-     */
+    /** A body is held as bytes, text, parsed values and the request to a node, partly in buffers that double. */
     private static final int COPY_FACTOR = 8;
     /** Ratio of parsed size to text size for JSON that consists of many small values. */
     private static final int PARSE_FACTOR = 30;
@@ -65,11 +62,7 @@ public final class RequestBodyLimiter {
     public final class Reservation implements AutoCloseable {
         private int reservedKib;
 
-        /**
-         * Reserves memory for the body, unless it is small or already has a reservation.
-         *
-         * @throws RefusedException if the body is too large, or no memory becomes available in time
-         */
+        /** Reserves memory for a large body. Idempotent. Throws if the body is too large, or the wait times out. */
         public void reserve(long bytes) {
             if (bytes <= SMALL_BODY_BYTES || reservedKib > 0) {
                 return;

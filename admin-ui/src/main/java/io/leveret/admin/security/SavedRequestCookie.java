@@ -17,9 +17,7 @@ public final class SavedRequestCookie {
     /** Longer URLs would not fit in a cookie. */
     private static final int MAX_URL_CHARS = 2_000;
 
-    /**
-     * Matches scheme, host and all following slashes, because a path that starts with two would lead to another host.
-     */
+    /** Matches the scheme, host and all following slashes, because a leading "//" would lead to another host. */
     private static final Pattern ORIGIN = Pattern.compile("^[^/]*/*[^/]*[/\\\\]*");
 
     static final RequestCache CACHE = createCache();

@@ -28,9 +28,8 @@ import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 
 /**
- * Configures authentication. Each HTTP API request carries a password or token (see {@code ApiAccessInterceptor}),
- * while the management UI uses a login form or single sign-on. The cluster checks all credentials, and the admin stores
- * no users.
+ * Configures authentication: a password or token per API request (see {@code ApiAccessInterceptor}), and a login form
+ * or single sign-on for the UI. The cluster checks all credentials, and the admin stores no users.
  */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfig {

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.core.AuthenticatedPrincipal;
 
 /**
- * An authenticated user, and the permissions that follow from the user's tags.
+ * An authenticated user with its tags, and the vhosts in which it has a permission.
  *
- * @param vhosts the vhosts in which the user has a permission
  * @param stamp changes whenever the user's password or tags change
  * @param external null for an internal user. Only internal users are stored in a session.
  * @param hasNameClash whether a different, internal user has the same name

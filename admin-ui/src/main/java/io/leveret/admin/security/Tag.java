@@ -19,9 +19,7 @@ public enum Tag {
         this.tagName = tagName;
     }
 
-    /**
-     * Whether the given tags include or imply this one. Every tag implies management, and administrator implies all.
-     */
+    /** Whether the tags include or imply this one. Every tag implies management, and administrator implies all. */
     boolean isGrantedBy(List<String> tags) {
         return tags.contains(tagName)
                 || tags.contains(ADMINISTRATOR.tagName)

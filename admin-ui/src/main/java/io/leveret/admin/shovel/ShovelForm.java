@@ -8,9 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs the shovel form. Passwords are never sent to the browser, and keys without a form field keep their values.
- *
- * @param stored the existing definition; empty for a new shovel
+ * Backs the shovel form. {@code stored} is the existing definition, which is empty for a new shovel. Passwords are
+ * never sent to the browser, and keys without a form field keep their values.
  */
 public record ShovelForm(@Nullable String vhost, String name, Map<String, Object> stored) {
     static final ShovelForm NEW = new ShovelForm(null, "", Map.of());
@@ -46,11 +45,7 @@ public record ShovelForm(@Nullable String vhost, String name, Map<String, Object
                 .stream().map(String::valueOf).toList();
     }
 
-    /**
-     * Returns the stored definition, updated with the submitted fields.
-     *
-     * @throws IllegalArgumentException if an edited URI still contains the password placeholder
-     */
+    /** Applies the fields to the stored definition. Throws if an edited URI still contains the password mask. */
     Map<String, Object> merge(Map<String, String> fields) {
         Map<String, Object> definition = new LinkedHashMap<>(stored);
         for (String key : Stream.of(URI_KEYS, STRING_KEYS, NUMERIC_KEYS)

@@ -8,10 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/**
- * Coalesces calls with the same key, and briefly caches their result or failure. Thread-safe. Bound: {@link #MAX_KEYS}
- * results.
- */
+/** Coalesces calls by key, and briefly caches each result or failure. Thread-safe. Bound: {@link #MAX_KEYS}. */
 final class CallCoalescer<T> {
     private static final int MAX_KEYS = 500;
 

@@ -26,9 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An identity provider, as described by its discovery document. Spring's own discovery supports neither a custom CA nor
- * a custom URL.
- *
- * @param logoutUrl null if the provider has no logout endpoint
+ * a custom URL. {@code logoutUrl} is null if the provider has no logout endpoint.
  */
 record IdentityProvider(
         ClientRegistration registration,
@@ -67,9 +65,7 @@ record IdentityProvider(
                 http);
     }
 
-    /**
-     * Prefers sending the secret in the form body, because clients registered for RabbitMQ's UI are set up that way.
-     */
+    /** Prefers sending the secret in the form body, as clients registered for RabbitMQ's UI are set up that way. */
     private static ClientAuthenticationMethod authMethod(SsoSettings settings, JsonNode supported) {
         if (settings.clientSecret().isEmpty()) {
             return ClientAuthenticationMethod.NONE;
@@ -96,19 +92,15 @@ record IdentityProvider(
         }
     }
 
-    /**
-     * Whether this is the v2 endpoint of Entra ID, which rejects the {@code resource} parameter on its own error page.
-     */
+    /** Whether this is Entra ID's v2 endpoint, which rejects the {@code resource} parameter on its own error page. */
     boolean isEntra() {
         return String.valueOf(registration.getProviderDetails().getIssuerUri()).matches(".*/v2\\.0/?");
     }
 
     /**
      * Returns the HTTP client for the token endpoint. RabbitMQ's UI is registered at Entra ID as a single-page
-     * application, whose requests need an {@code PublishId}. The header is not sent to other providers, which would
-     * check it against a possibly empty allow list.
-     *
-     * @param adminUrl any URL under which the browser reaches the admin
+     * application, whose requests need an Origin header, taken from any external URL of the admin. Other providers do
+     * not get the header, because they would check it against a possibly empty allow list.
      */
     RestClient tokenClient(String adminUrl) {
         boolean isPublic = registration.getClientAuthenticationMethod().equals(ClientAuthenticationMethod.NONE);
@@ -119,9 +111,7 @@ record IdentityProvider(
                 : http;
     }
 
-    /**
-     * Returns a decoder that fetches the keys for every token. Logins are rare, and new keys take effect immediately.
-     */
+    /** Returns a decoder that fetches the keys for every token. Logins are rare, and new keys apply immediately. */
     JwtDecoder idTokenDecoder() {
         NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, context) -> selector.select(fetchKeys()))
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))

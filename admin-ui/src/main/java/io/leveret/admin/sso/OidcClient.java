@@ -39,9 +39,8 @@ import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Implements the authorization code flow with PKCE, token renewal and logout. It holds no per-login state, so each step
- * may run on a different admin. The provider is not contacted until the first login. Failures are reported as
- * {@link ProviderException}. Thread-safe.
+ * Implements the authorization code flow with PKCE, token renewal and logout. It has no per-login state, so a step may
+ * run on any admin. Connects lazily, and reports failures as {@link ProviderException}. Thread-safe.
  */
 public final class OidcClient {
     private static final Logger LOG = LoggerFactory.getLogger(OidcClient.class);
@@ -52,10 +51,7 @@ public final class OidcClient {
     /** Long enough to cover requests that a browser sent before it received the renewed cookie. */
     private static final Duration RENEWAL_TTL = Duration.ofSeconds(30);
 
-    /**
-     * Limits concurrent login steps. Anyone can start a login or submit a fake code, which with a slow provider could
-     * otherwise exhaust the request threads.
-     */
+    /** Anyone can start a login or submit a fake code, so a slow provider could exhaust the request threads. */
     private static final int MAX_CONCURRENT_LOGINS = 20;
 
     private final Semaphore loginPermits = new Semaphore(MAX_CONCURRENT_LOGINS);
@@ -90,8 +86,7 @@ public final class OidcClient {
     }
 
     /**
-     * Starts a login. Like RabbitMQ's UI, it sends the resource server id as both {@code audience} and
-     * {@code resource}.
+     * Starts a login. Like RabbitMQ's UI, it sends the resource server id as {@code audience} and {@code resource}.
      *
      * @param hasResource false if the provider has rejected the {@code resource} parameter
      * @param forcePrompt whether the provider must prompt for credentials even if it has a session

@@ -1,11 +1,8 @@
 package io.leveret.admin.sso;
 
 /**
- * The state of an authorization request, which is needed when the browser returns from the provider.
- *
- * @param verifier the PKCE code verifier
- * @param hasResource whether the request included the {@code resource} parameter
- * @param asksAgain whether the request included {@code prompt=login}
+ * The state of an authorization request, including the PKCE verifier, which the callback needs. The flags record
+ * whether the request included the {@code resource} parameter and {@code prompt=login}.
  */
 public record PendingLogin(
         String state, String nonce, String verifier, String redirectUri, boolean hasResource, boolean asksAgain) {

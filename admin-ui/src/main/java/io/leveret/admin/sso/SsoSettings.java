@@ -5,11 +5,10 @@ import java.net.URISyntaxException;
 import java.util.List;
 
 /**
- * The admin's OpenID Connect client settings. Unset values are empty strings.
+ * The admin's OpenID Connect client settings. Unset values are empty. {@code metadataUrl} overrides the standard
+ * discovery path, and {@code caFile} (PEM) overrides Java's trust store.
  *
- * @param metadataUrl the URL of the discovery document, if it is not at the standard path under {@code providerUrl}
  * @param resourceServerId the audience that the nodes expect
- * @param caFile a PEM file with CA certificates; if empty, Java's trust store is used
  */
 public record SsoSettings(
         String clientId,

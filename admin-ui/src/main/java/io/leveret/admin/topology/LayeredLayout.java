@@ -115,9 +115,7 @@ final class LayeredLayout {
                 .orElse(0);
     }
 
-    /**
-     * Sorts the vertices topologically, except within cycles. Starts from vertices without incoming edges if possible.
-     */
+    /** Sorts the vertices topologically, except within cycles. Starts at vertices without incoming edges. */
     private static List<Integer> topologicalOrder(int count, List<Arc> arcs) {
         Set<Integer> targets = arcs.stream().map(Arc::to).collect(Collectors.toSet());
         Set<Integer> visited = new HashSet<>();

@@ -9,11 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The initial values of the forms on the Users page, taken from the user being edited, if any.
- *
- * @param name the user being edited, or empty
- */
+/** The initial values of the forms on the Users page, from the user being edited. The name is empty if none is. */
 public record UserForms(String name, List<String> tags, PermissionView permission, TopicPermissionView topic) {
     private static final List<String> KNOWN_TAGS =
             Stream.of(Tag.values()).map(Tag::word).toList();

@@ -39,7 +39,6 @@ class UserPages {
         this.commands = commands;
     }
 
-    /** A user and the user's permissions. */
     public record UserRow(UserView user, List<PermissionView> permissions, List<TopicPermissionView> topics) {
         public String name() {
             return user.name();
@@ -130,10 +129,7 @@ class UserPages {
         return password.isEmpty() ? message + " The user has no password, and cannot log in with one." : message;
     }
 
-    /**
-     * Only a form that displayed the user's tags can remove one. Their order is preserved, because changing it would
-     * invalidate sessions.
-     */
+    /** Only a form that showed the user's tags can remove one. Keeps the order, as reordering ends sessions. */
     private static List<String> mergeTags(
             @Nullable UserView existing, Map<String, String> fields, List<String> checked) {
         List<String> retained = new ArrayList<>(existing == null ? List.of() : existing.tags());

@@ -9,12 +9,9 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Applies the client address and scheme reported by a reverse proxy. The address determines who counts as a loopback
- * user, so it is accepted only from {@link TrustedProxies}. The scheme only marks the sender's own cookies as secure,
- * so it is accepted from anyone.
- *
- * <p>Tomcat's own valve uses a single proxy list for both, and a servlet filter would not affect the session cookie.
- * Thread-safe.
+ * Applies the client address and scheme reported by a reverse proxy. The address determines who is a loopback user, so
+ * only {@link TrustedProxies} may set it. Anyone may set the scheme, which only marks the sender's cookies as secure.
+ * Tomcat's valve uses one proxy list for both, and a filter would not affect the session cookie. Thread-safe.
  */
 final class ForwardedHeaderValve extends ValveBase {
     /** The first entry of either header comes from the proxy closest to the browser. */

@@ -17,9 +17,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.thymeleaf.TemplateEngine;
 
-/**
- * Serves the admin under a path prefix, which is either configured, or stripped by a proxy and reported in a header.
- */
+/** Serves the admin under a path prefix, which is configured, or stripped by a proxy and reported in a header. */
 @Configuration(proxyBeanMethods = false)
 public class PathPrefix {
     /** Matches a valid prefix, which needs no escaping in URLs or HTML. */
@@ -38,10 +36,7 @@ public class PathPrefix {
         };
     }
 
-    /**
-     * Redirects the root to the prefix, as RabbitMQ does. Health checks are also served without the prefix, for
-     * container probes.
-     */
+    /** Redirects the root to the prefix, as RabbitMQ does. Also serves unprefixed health checks, for containers. */
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> outsideThePrefix(
             @Value("${server.servlet.context-path:}") String prefix) {
@@ -75,10 +70,7 @@ public class PathPrefix {
         }
     }
 
-    /**
-     * Handles {@code X-Forwarded-Prefix}. Spring's own filter also trusts {@code X-Forwarded-For}, which would let
-     * anyone pose as a loopback user.
-     */
+    /** Handles X-Forwarded-Prefix only. Spring's filter also trusts X-Forwarded-For, which anyone could forge. */
     @Bean
     FilterRegistrationBean<Filter> forwardedPrefix() {
         FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>((request, response, chain) -> {

@@ -20,10 +20,8 @@ public final class TrustedProxies {
     }
 
     /**
-     * Returns the client's address. Each proxy appends its peer, so the list is read backwards up to the first
-     * untrusted address.
-     *
-     * @param forwardedFor the values of all {@code X-Forwarded-For} headers, separated by commas
+     * Returns the client's address, given the comma-separated values of all {@code X-Forwarded-For} headers. Each proxy
+     * appends its peer, so the list is read backwards up to the first untrusted address.
      */
     String clientAddress(String peer, String forwardedFor) {
         String[] hops = forwardedFor.isBlank() ? new String[0] : forwardedFor.split(",", -1);

@@ -33,10 +33,7 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads and writes the files of a backup: see docs/operating/backup.md. The checksum file is written last, and marks
- * the backup as complete.
- */
+/** Reads and writes a backup: see docs/operating/backup.md. The checksum file is written last, and completes it. */
 public final class BackupDirectory {
     public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
@@ -52,11 +49,7 @@ public final class BackupDirectory {
         this.directory = directory;
     }
 
-    /**
-     * The table of contents of a backup.
-     *
-     * @param id lets a cluster detect that it has already restored this backup
-     */
+    /** The table of contents of a backup. The id lets a cluster detect that it has already restored the backup. */
     public record Manifest(int format, String id, String finished, List<SavedQueue> queues) {
         private long messages() {
             return queues.stream().mapToLong(SavedQueue::messages).sum();
@@ -118,7 +111,6 @@ public final class BackupDirectory {
         checksums.put(name, HexFormat.of().formatHex(digest.digest()));
     }
 
-    /** Deletes a file from the backup. */
     public void remove(String name) throws IOException {
         Files.delete(directory.resolve(name));
         checksums.remove(name);
@@ -149,10 +141,7 @@ public final class BackupDirectory {
         }
     }
 
-    /**
-     * Creates a file that only its owner can read, because backups contain messages, password hashes and shovel URIs.
-     * On Windows, the file inherits the directory's permissions.
-     */
+    /** Creates an owner-only file, because backups hold secrets. On Windows, the directory's permissions apply. */
     private FileChannel newFile(String name) throws IOException {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         return isPosix()
@@ -216,11 +205,7 @@ public final class BackupDirectory {
         return ControlClient.JSON.readTree(Files.readAllBytes(directory.resolve(name)));
     }
 
-    /**
-     * Reads the messages of a queue, one page at a time.
-     *
-     * @param handler receives the 1-based number of a page's first message, and the page; returns false to stop
-     */
+    /** Passes each page of a queue and its first message's 1-based number to the handler, until it returns false. */
     void readPages(SavedQueue queue, BiPredicate<Long, JsonNode> handler) throws IOException {
         try (JsonParser parser = ControlClient.JSON.parser(Files.newInputStream(directory.resolve(queue.file())))) {
             for (long first = 1; parser.nextToken() != null; ) {

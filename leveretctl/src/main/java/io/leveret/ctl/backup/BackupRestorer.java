@@ -63,8 +63,7 @@ public final class BackupRestorer {
                 call.printInfo(queue.report());
             }
         }
-        // Check again, because a restart may have lost a non-durable queue. A temporary queue may disappear once it was
-        // restored.
+        // Check again: a restart may have lost a non-durable queue. Restored temporary queues may disappear.
         for (QueueRestorer queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
                 restoreQueue(queue, definitions);
@@ -82,10 +81,7 @@ public final class BackupRestorer {
         call.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
     }
 
-    /**
-     * Restores a queue, and redeclares it if it is missing. A queue with a TTL may expire while earlier ones are
-     * restored.
-     */
+    /** Restores a queue, and redeclares it if necessary, because it may expire while earlier ones are restored. */
     private void restoreQueue(QueueRestorer queue, JsonNode definitions) throws IOException {
         queue.sendMissing(directory);
         for (int i = 0; i < MAX_REDECLARATIONS && queue.isMissing(); i++) {
@@ -177,10 +173,7 @@ public final class BackupRestorer {
         call.call("PUT", PercentEncoding.path("global-parameters", progressKey), Map.of("value", progress));
     }
 
-    /**
-     * Removes shovels and federation, which are imported last so that they cannot interleave new messages with restored
-     * ones.
-     */
+    /** Removes shovels and federation, which are imported last so that they cannot add messages during the restore. */
     private static ObjectNode withoutBridges(JsonNode definitions) {
         ObjectNode filtered = ValueFormatter.newObject().setAll((ObjectNode) definitions);
         filtered.putArray("parameters")

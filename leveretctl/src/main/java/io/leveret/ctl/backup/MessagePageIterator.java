@@ -37,9 +37,7 @@ public final class MessagePageIterator implements Iterator<JsonNode> {
         return !page.isEmpty();
     }
 
-    /**
-     * Fetches and appends the remaining parts of the response's large message. Returns false if it has left the queue.
-     */
+    /** Appends the remaining parts of the response's large message. Returns false if it has left the queue. */
     private boolean fetchRemainingParts(JsonNode response) {
         ObjectNode message = (ObjectNode) response.path("messages").path(0);
         long size = message.remove("part").path("size").asLong(0);

@@ -28,11 +28,7 @@ final class QueueBackupClient {
         this.name = name;
     }
 
-    /**
-     * Sends a request, and retries while the queue has no leader or an alarm is active.
-     *
-     * @param action the last segment of the path
-     */
+    /** Posts to the action's path, and retries while the queue has no leader or an alarm is active. */
     Response send(String action, Object body) {
         return Await.retry(
                 Await.timeoutSeconds(call, RETRY_TIMEOUT_SECONDS),

@@ -10,17 +10,11 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Restores the messages of one queue. The queue itself counts the messages that it has accepted from this restore, and
- * skips duplicates, so the CLI keeps no state between runs.
- */
+/** Restores one queue's messages. The queue counts them and skips duplicates, so the CLI keeps no state. */
 final class QueueRestorer {
     /** A chunk is 1 MiB, and a request is limited to 64 MiB. */
     private static final int MAX_CHUNKS = 16;
-    /**
-     * Limits passes without progress. A pass ends early if a new leader lacks the last page, or the first parts of a
-     * large message.
-     */
+    /** Limits passes without progress, which happen when a new leader lacks the last page or part of a message. */
     private static final int MAX_IDLE_PASSES = 3;
 
     private final QueueBackupClient queue;

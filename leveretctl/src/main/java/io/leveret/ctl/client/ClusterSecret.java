@@ -28,7 +28,6 @@ public record ClusterSecret(Map<String, String> env, Map<String, String> options
         }
     }
 
-    /** Describes where the secret comes from. */
     public String describeSource() {
         if (options.containsKey(COOKIE_OPTION)) {
             return "the option --" + COOKIE_OPTION;

@@ -31,10 +31,7 @@ public final class ControlClient {
     private final NamesToEscape namesToEscape;
     private @Nullable SignedClient signedClient;
 
-    /**
-     * @param secret evaluated on the first request, because some commands need no node
-     * @param timeoutMillis the response timeout; 0 means no limit
-     */
+    /** The secret is read on the first request, because some commands need no node. A timeout of 0 means no limit. */
     public ControlClient(
             NodeAddress address,
             Supplier<String> secret,
@@ -71,10 +68,7 @@ public final class ControlClient {
             return status == 404;
         }
 
-        /**
-         * Returns the body of a successful response. Throws the given exception on 404, and the standard one on other
-         * errors.
-         */
+        /** Returns the body on success. Throws the given exception on 404, and the standard one on other errors. */
         public JsonNode bodyOrThrow(CtlException ifMissing) {
             if (isMissing()) {
                 throw ifMissing;

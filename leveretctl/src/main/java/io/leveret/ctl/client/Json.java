@@ -24,9 +24,8 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Reads and writes JSON with the same method names as Jackson's mapper. Building that mapper takes longer than most
- * commands, so it is used only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also
- * builds one.
+ * Reads and writes JSON like Jackson's mapper, which takes longer to build than most commands take to run, and so is
+ * used only for records. Prefer {@link #writeValueAsString} to {@link JsonNode#toString}, which also builds one.
  */
 public final class Json {
     private final JsonFactory factory = new JsonFactory();

@@ -7,14 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Collects the object names in a command's arguments and responses that contain a line feed or tab. Once a message is
- * formatted, this is the only way to distinguish those characters from its own layout. Thread-safe. Bound: the names in
- * the responses.
+ * Collects the names in a command's arguments and responses that contain a line feed or tab, to distinguish those
+ * characters from the layout of a formatted message. Thread-safe. Bound: the names in the responses.
  */
 public final class NamesToEscape {
-    /**
-     * The JSON fields that hold names. Others, such as a reason or a log entry, may legitimately span several lines.
-     */
+    /** The JSON fields that hold names. Others, such as a reason or a log entry, may span several lines. */
     private static final Set<String> NAME_FIELDS = Set.of(
             "name", "vhost", "virtual_host", "queue", "queues", "exchange", "user", "policy", "upstream", "staying");
 

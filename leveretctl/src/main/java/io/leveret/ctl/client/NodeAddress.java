@@ -8,17 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address of a node's control API. It is resolved from the first of these that applies:
+ * A node's full name and the address of its control API, which is resolved from the first of these that applies:
  *
  * <ol>
  * <li>{@code LEVERET_CONTROL}, as host:port
  * <li>the node's entry in {@code LEVERET_INITIAL_MEMBERS}, which is set in a node's container
- * <li>on a node's host ({@code LEVERET_NODE_NAME} is set): the default port, on the local cluster interface or on the
- *     other node's host
+ * <li>if {@code LEVERET_NODE_NAME} is set: the default port, on the local cluster interface or the other node's host
  * <li>the convention of {@code bin/leveret} that node {@code <letters>N@host} listens on port 15680+N of its host
  * </ol>
- *
- * @param node the full name
  */
 public record NodeAddress(String node, String host, int port) {
     private static final int PORT_BASE = 15680;

@@ -9,10 +9,7 @@ import java.net.HttpURLConnection;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
-/**
- * Sends the CLI's requests with {@code HttpURLConnection}, because {@code HttpTransport} takes longer to start than
- * most commands take to run.
- */
+/** Sends requests with {@code HttpURLConnection}, because {@code HttpTransport} is too slow to start for a CLI. */
 final class UrlTransport {
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
 

@@ -5,10 +5,7 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Escapes control characters, which any client can put into a name, as octal sequences such as {@code \033}.
- * Deterministic.
- */
+/** Escapes control characters, which any client can put into a name, in octal, such as {@code \033}. Deterministic. */
 public final class ControlCharacters {
     private static final Pattern CONTROL_CHARS = Pattern.compile("\\p{Cc}");
     private static final Pattern NON_LAYOUT_CHARS = Pattern.compile("[\\p{Cc}&&[^\\t\\n]]");
@@ -20,11 +17,7 @@ public final class ControlCharacters {
         return CONTROL_CHARS.matcher(text).replaceAll(match -> escape("\\%03o", match.group()));
     }
 
-    /**
-     * Escapes text for a terminal. Line feeds and tabs are preserved, except inside the given names.
-     *
-     * @param names object names that contain a line feed or tab, and may occur in the text
-     */
+    /** Escapes text for a terminal. Line feeds and tabs are preserved, except inside the given object names. */
     public static String escapeOutput(String text, Collection<String> names) {
         String escaped = text;
         for (String name : names.stream()
@@ -32,7 +25,7 @@ public final class ControlCharacters {
                 .toList()) {
             escaped = escaped.replace(name, escapeCell(name));
         }
-        // JSON may contain DEL and above unescaped, so use an escape for them that is also valid in JSON.
+        // DEL and higher characters may occur raw in JSON output, so their escape must be valid JSON.
         return NON_LAYOUT_CHARS
                 .matcher(escaped)
                 .replaceAll(match -> escape(match.group().charAt(0) < ' ' ? "\\%03o" : "\\u%04x", match.group()));

@@ -13,13 +13,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A parsed invocation of a command, with its arguments, options, client and output streams.
+ * A parsed invocation of a command, with its positional arguments, options, client and output streams.
  *
  * @param program the name under which the program was invoked
- * @param args the positional arguments
  * @param options the options by long name, without dashes; a flag has an empty value
- * @param env the environment, including the variables derived from RabbitMQ's settings
- * @param rawEnv the environment without the derived variables
+ * @param env includes the variables derived from RabbitMQ's settings, unlike {@code rawEnv}
  */
 public record Invocation(
         String program,

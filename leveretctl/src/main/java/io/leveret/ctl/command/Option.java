@@ -5,8 +5,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * An option of a verb. It is converted to picocli's {@link OptionSpec} only when the verb is invoked, because all verbs
- * are declared on every start.
+ * An option of a verb, which becomes a picocli {@link OptionSpec} lazily, as all verbs are declared on every start.
  *
  * @param names the option's names, long form first
  * @param label the placeholder of its value, such as {@code <vhost>}; empty for a flag
@@ -25,21 +24,16 @@ public record Option(List<String> names, String label, String description, boole
         return new Option(List.of(name), label, description, true);
     }
 
-    /**
-     * Creates an option that has no effect, but that scripts written for RabbitMQ may pass.
-     *
-     * @param label empty for a flag
-     */
+    /** Creates an option that has no effect, but that RabbitMQ scripts may pass. The label is empty for a flag. */
     public static Option ignored(String name, String label) {
         return new Option(List.of(name), label, "No effect; accepted for compatibility with RabbitMQ", false);
     }
 
-    /** Returns a copy with an additional spelling. */
     public Option withAlias(String alias) {
         return new Option(Stream.concat(names.stream(), Stream.of(alias)).toList(), label, description, hasEffect);
     }
 
-    /** Returns the long spelling without dashes, which is the option's key in {@link Invocation}. */
+    /** Returns the long name without dashes, which is the option's key in {@link Invocation}. */
     public String name() {
         return names.get(0).substring(2);
     }

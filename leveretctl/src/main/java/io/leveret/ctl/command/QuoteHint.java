@@ -1,8 +1,6 @@
 package io.leveret.ctl.command;
 
-/**
- * Detects typographic quotes pasted from word processors or blogs, which are invalid in shells and JSON. Deterministic.
- */
+/** Detects typographic quotes pasted from documents, which are invalid in shells and JSON. Deterministic. */
 public final class QuoteHint {
     private QuoteHint() {}
 

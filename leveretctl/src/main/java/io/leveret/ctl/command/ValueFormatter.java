@@ -34,10 +34,7 @@ public final class ValueFormatter {
         return array;
     }
 
-    /**
-     * Formats a value for a table: a missing value is empty, a list is {@code [a, b]}, and an object is {@code
-     * [{"k",v}]}.
-     */
+    /** Formats a table cell: a missing value is empty, a list is {@code [a, b]}, an object is {@code [{"k",v}]}. */
     public static String toPlainText(@Nullable JsonNode value) {
         if (value == null || value.isNull() || value.isMissingNode()) {
             return "";

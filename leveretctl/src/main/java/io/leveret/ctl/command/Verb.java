@@ -10,19 +10,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The definition of a command, from which parsing, help and shell completion are derived.
- *
- * @param options the command's options, in addition to the general ones of {@link CommandLineParser}
- */
+/** A command's definition, which drives parsing, help and shell completion. {@code options} omits the general ones. */
 public record Verb(String name, Group group, String summary, Arguments arguments, List<Option> options, Action action) {
     public static final int ANY_NUMBER = Integer.MAX_VALUE;
 
     /**
-     * The positional arguments.
-     *
-     * @param synopsis as in the usage line; shell completion uses the names in angle brackets
-     * @param columns the columns that a listing can show; empty for other verbs
+     * The positional arguments. {@code synopsis} appears in the usage line, and shell completion uses its names in
+     * angle brackets. {@code columns} are those that a listing can show, and empty for other verbs.
      */
     public record Arguments(String synopsis, int min, int max, Collection<String> columns) {}
 
@@ -46,7 +40,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
                 .orElse(null);
     }
 
-    /** @param synopsis a placeholder for each required argument, such as {@code <name> <value>} */
+    /** Declares required arguments, with one placeholder for each, such as {@code <name> <value>}. */
     public Verb withArguments(String synopsis) {
         int count = synopsis.split("<", -1).length - 1;
         return withArguments(synopsis, count, count);
@@ -76,10 +70,7 @@ public record Verb(String name, Group group, String summary, Arguments arguments
                 .strip();
     }
 
-    /**
-     * Runs the command. In JSON mode, prints a success object if there was no other output, except for streaming
-     * commands.
-     */
+    /** Runs the command. In JSON mode, a non-streaming command that has no output prints a success object. */
     public void run(Invocation call) {
         if (!call.isJson() || options.stream().anyMatch(option -> option.name().equals("duration"))) {
             action.run(call);

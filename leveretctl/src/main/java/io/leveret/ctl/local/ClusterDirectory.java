@@ -101,10 +101,7 @@ record ClusterDirectory(Path path) {
         return processDir(process).resolve("node.log");
     }
 
-    /**
-     * Returns the cluster secret's file. The first call writes it, with the secret from the environment or a random
-     * one.
-     */
+    /** Returns the cluster secret's file. The first call writes it, with the configured secret or a random one. */
     Path ensureSecretFile(Map<String, String> env) throws IOException {
         String configured = env.getOrDefault("LEVERET_SECRET", "").strip();
         String configuredFile = env.getOrDefault("LEVERET_SECRET_FILE", "");

@@ -13,10 +13,8 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
 /**
- * The scripts and jars of a checkout or an unpacked archive. The processes run copies of the jars, so that a later
- * build does not replace their files. Not thread-safe.
- *
- * @param lib the directory that holds the copies
+ * The scripts and jars of a checkout or an unpacked archive. Processes run copies of the jars in {@code lib}, so that a
+ * later build does not replace their files. Not thread-safe.
  */
 record Installation(Path home, Path lib) {
     Path script(String name) {
@@ -31,7 +29,7 @@ record Installation(Path home, Path lib) {
         return lib.resolve("admin-ui.jar");
     }
 
-    /** @param isInUse whether any process is running, and may still need the copy of an earlier build */
+    /** Unpacks the jars. Deletes earlier builds unless {@code isInUse}, when a running process may need them. */
     void install(boolean isInUse, PrintStream out) throws IOException {
         Files.createDirectories(lib);
         // Skip the admin's class data archive, which takes longer to create than it saves over several starts.
@@ -64,9 +62,8 @@ record Installation(Path home, Path lib) {
     }
 
     /**
-     * Unpacks a build into its own directory, and then points the module's jar link at it.
-     *
-     * @param command given the packaged jar and the directory, returns the command that fills the directory
+     * Unpacks a build into its own directory, and points the module's jar link at it. {@code command} takes the
+     * packaged jar and the directory, and returns the command line that unpacks it.
      */
     private Path unpack(String module, String prefix, BiFunction<String, String, List<String>> command)
             throws IOException {
@@ -94,7 +91,7 @@ record Installation(Path home, Path lib) {
                 .orElse(home.resolve(module + ".jar"));
     }
 
-    /** Includes the Java build, because a class data archive is valid for only one jar and one JVM. */
+    /** Checksums the jar and the Java build, because a class data archive is valid for only one jar and one JVM. */
     private static long checksum(Path jar) throws IOException {
         CRC32 crc = new CRC32();
         try (InputStream in = new CheckedInputStream(Files.newInputStream(jar), crc)) {

@@ -109,7 +109,7 @@ final class Launcher {
         if (processes.isRunning(name)) {
             return false;
         }
-        // Otherwise another cluster's responses would be mistaken for this one's.
+        // Check that the ports are free, or another cluster's responses could be mistaken for this one's.
         for (int port : ports) {
             if (!Await.until(PORT_RELEASE_TIMEOUT_SECONDS, () -> !LoopbackProbe.isOpen(port))) {
                 throw new LocalCommandException(
@@ -169,7 +169,7 @@ final class Launcher {
         }
     }
 
-    /** Waits for the process to become ready, and returns false on timeout. Fails immediately if it never can. */
+    /** Waits for the process to be ready. Returns false on timeout, and throws if it can never become ready. */
     boolean tryAwaitReady(String name, int seconds, BooleanSupplier isReady) {
         return Await.until(seconds, () -> {
             requireAlive(name);

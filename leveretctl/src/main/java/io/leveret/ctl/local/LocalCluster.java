@@ -154,10 +154,7 @@ final class LocalCluster {
         processes.stop(resolveProcessToStop(name), LocalMembership.NODE_STOP_SECONDS);
     }
 
-    /**
-     * Resolves the process to stop. One that is not running is not an error, because scripts stop processes
-     * unconditionally.
-     */
+    /** Resolves the process to stop. Only warns if it is not running, because scripts stop it unconditionally. */
     private String resolveProcessToStop(String name) throws IOException {
         dir.requireCluster();
         String process =
@@ -213,10 +210,7 @@ final class LocalCluster {
                 + (dir.isWitness(node) ? "witness" : "amqp://guest:guest@127.0.0.1:" + node.amqpPort()));
     }
 
-    /**
-     * Queries the cluster, because a node removed with forget_cluster_node keeps its directory. Returns 0 if no node
-     * responds.
-     */
+    /** Queries the member count, because a forgotten node keeps its directory. Returns 0 if none responds. */
     private long fetchMemberCount() throws IOException {
         Launcher launcher = launcher();
         for (LocalNode node : dir.nodes()) {

@@ -38,7 +38,7 @@ public final class LocalCommand {
 
     private LocalCommand() {}
 
-    /** @param argv the parent directory of {@code bin}, followed by the user's arguments */
+    /** The first argument is the parent directory of {@code bin}, and the rest are the user's. */
     public static void main(String[] argv) {
         List<String> args = List.of(argv);
         System.exit(run(Path.of(args.get(0)), args.subList(1, args.size()), System.getenv(), System.out, System.err));

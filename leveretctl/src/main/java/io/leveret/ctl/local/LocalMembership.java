@@ -21,10 +21,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
         return node;
     }
 
-    /**
-     * Removes a node. A running node hands over its queues and leaves. A stopped one is removed with
-     * forget_cluster_node.
-     */
+    /** Removes a node. If it is running, it hands over its queues and leaves. Otherwise uses forget_cluster_node. */
     void remove(LocalNode node, boolean isForced) throws IOException {
         if (dir.brokers().equals(List.of(node))) {
             throw new LocalCommandException(
@@ -39,8 +36,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
             if (result.status() == 0) {
                 out.print(result.output());
             } else if (!result.output().contains("not_a_cluster_node")) {
-                // Ignore not_a_cluster_node, which means that an earlier attempt was interrupted after the node had
-                // left.
+                // not_a_cluster_node is ignored: it means that an earlier attempt was interrupted after the node left.
                 throw new LocalCommandException(result.output().strip());
             }
         }
@@ -107,9 +103,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
         return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 
-    /**
-     * The admin reads the node list only at startup. Restarts it if a majority could run without any node on that list.
-     */
+    /** Restarts the admin, which reads its node list only at startup, if a majority could run without those nodes. */
     private void restartAdminIfNeeded() throws IOException {
         List<String> adminNodes =
                 Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();

@@ -5,7 +5,7 @@ record LocalNode(int number) {
     /** A tenth node's ports would collide with those of other nodes. */
     static final int MAX_NUMBER = 9;
 
-    /** @param name such as {@code rabbit2} or {@code rabbit2@localhost} */
+    /** Parses a name such as {@code rabbit2} or {@code rabbit2@localhost}. */
     static LocalNode fromName(String name) {
         String number = name.replaceFirst("@.*", "").replaceFirst("^rabbit", "");
         if (!number.matches("[1-9][0-9]{0,8}")) {

@@ -12,10 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Manages the processes of the local cluster, which outlive this one. Each has a pid file in its directory. Not
- * thread-safe.
- */
+/** Manages the local cluster's processes, which outlive this one, through their pid files. Not thread-safe. */
 final class ProcessManager {
     private static final int KILL_TIMEOUT_SECONDS = 10;
 

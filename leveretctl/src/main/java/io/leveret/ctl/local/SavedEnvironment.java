@@ -12,14 +12,12 @@ import java.util.Set;
 
 /**
  * The environment variables of the last {@code up}, saved so that a process started later from another shell gets the
- * same settings.
- *
- * @param directory the working directory, against which relative paths in the settings are resolved
+ * same settings. Relative paths in them are resolved against {@code directory}.
  */
 record SavedEnvironment(Map<String, String> variables, Path directory) {
     private static final String DIRECTORY_KEY = "directory";
 
-    /** Not saved, because the data directory already determines them. */
+    /** Variables that are not saved, because the data directory already determines them. */
     private static final Set<String> EXCLUDED = Set.of("LEVERET_DATA", "LEVERET_SECRET", "LEVERET_SECRET_FILE");
 
     static SavedEnvironment of(Map<String, String> env, Path directory) {

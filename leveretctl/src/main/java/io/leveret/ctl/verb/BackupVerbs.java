@@ -59,7 +59,6 @@ final class BackupVerbs {
                                 "--verify-only", "Verifies the checksums of the backup, and restores nothing")));
     }
 
-    /** A command that uses the files of a backup. */
     @FunctionalInterface
     private interface BackupAction {
         void run(Invocation call, BackupDirectory dir) throws IOException;
@@ -111,10 +110,7 @@ final class BackupVerbs {
         call.printResult("The backup is complete: " + manifest.describeContent() + ".", manifest.counts("ok"));
     }
 
-    /**
-     * Returns the queues that hold delayed messages. Definitions omit them, because they are created with their
-     * exchanges.
-     */
+    /** Returns the queues of delayed messages. Definitions omit them, because their exchanges create them. */
     private static List<JsonNode> delayQueues(JsonNode definitions) {
         return definitions.path("exchanges").values().stream()
                 .filter(exchange -> exchange.path("type").asString("").equals("x-delayed-message"))

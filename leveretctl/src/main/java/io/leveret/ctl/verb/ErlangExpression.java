@@ -6,10 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An Erlang expression, normalised so that it can be matched against known patterns. Deterministic.
- *
- * @param shape the expression without whitespace, and with {@code $} in place of each binary
- * @param strings the contents of its strings and binaries, in order
+ * An Erlang expression, normalised for matching against known patterns. {@code shape} has no whitespace, and a
+ * {@code $} for each binary. {@code strings} are the values of its strings and binaries, in order. Deterministic.
  */
 record ErlangExpression(String shape, List<String> strings) {
     private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"", Pattern.DOTALL);

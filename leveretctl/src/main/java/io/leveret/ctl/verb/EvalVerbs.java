@@ -30,9 +30,7 @@ import tools.jackson.databind.JsonNode;
 final class EvalVerbs {
     private static final int MAX_EXPRESSION_BYTES = 64 << 10;
 
-    /**
-     * Each line has a command, followed by the expression fragments for which it is suggested. The first match wins.
-     */
+    /** Each line has a command and the expression fragments for which it is suggested. The first match wins. */
     private static final String ALTERNATIVES = """
             federation_status rabbit_federation
             shovel_status rabbit_shovel

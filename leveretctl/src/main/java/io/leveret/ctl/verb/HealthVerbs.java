@@ -144,10 +144,7 @@ final class HealthVerbs {
                         .collect(Collectors.joining());
     }
 
-    /**
-     * Creates the failure with one line per queue. If there are no queues, or there are network problems, it reports
-     * the cluster itself as at risk.
-     */
+    /** Creates a per-queue failure, or a cluster-wide one if no queue is listed or there are network problems. */
     private static CtlException criticalFailure(
             Invocation call, Response response, String finding, String consequence) {
         JsonNode queues = response.body().path("queues");

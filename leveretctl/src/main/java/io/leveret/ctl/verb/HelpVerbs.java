@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class HelpVerbs {
     private HelpVerbs() {}
 
-    /** @param verbs all commands */
+    /** Returns the help commands. {@code verbs} supplies all CLI commands. */
     static List<Verb> all(Supplier<List<Verb>> verbs) {
         return List.of(
                 Verb.of("help", Group.HELP, "Displays usage information for a command", call -> help(call, verbs.get()))

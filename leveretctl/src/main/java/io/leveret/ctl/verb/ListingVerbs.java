@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
-    /** Within this time the cluster declares a silent node down, and its queues fail over or go down. */
+    /** Long enough for the cluster to declare a silent node down, and for its queues to fail over or go down. */
     private static final int MAX_STATS_WAIT_SECONDS = 15;
 
     private static final Set<String> QUEUE_COLUMNS = Set.of(

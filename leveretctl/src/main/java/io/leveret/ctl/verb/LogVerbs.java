@@ -110,11 +110,7 @@ public final class LogVerbs {
         });
     }
 
-    /**
-     * Polls for new entries until the duration has elapsed or the output is closed.
-     *
-     * @param onStarted runs once the start position is known, so that no later entry is missed
-     */
+    /** Polls until the duration ends or the output closes. Entries written after {@code onStarted} are not missed. */
     private static void follow(Invocation call, String path, Runnable onStarted, Consumer<JsonNode> onSlice) {
         int seconds = "infinity".equals(call.option("duration"))
                 ? Integer.MAX_VALUE

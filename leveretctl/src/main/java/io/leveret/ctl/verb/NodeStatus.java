@@ -145,7 +145,7 @@ final class NodeStatus {
         return json;
     }
 
-    /** Copies fields if present. They are space-separated names or pairs such as {@code limit=proc_total}. */
+    /** Copies the fields that are present, given as space-separated names or pairs like {@code limit=proc_total}. */
     private static void copyFields(JsonNode from, ObjectNode to, String fields) {
         for (String field : fields.split(" ")) {
             String[] names = field.split("=", -1);

@@ -22,14 +22,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of the optional plugins on this machine.
  *
- * @param path the {@code enabled_plugins} file, or null if the node does not read one
- * @param listed the plugins listed in that file
+ * @param path the {@code enabled_plugins} file that contains {@code listed}, or null if the node does not read one
  * @param enabledByEnv the optional plugins enabled by environment variables instead of the file
  * @param disabledByEnv the plugins disabled by environment variables, regardless of the file
  */
 record PluginFile(@Nullable Path path, List<String> listed, List<String> enabledByEnv, List<String> disabledByEnv) {
 
-    /** Contents of a new file. Without these, the node would warn about ports of unlisted plugins. */
+    /** Plugins listed in a new file. Without them, the node would warn about the ports of unlisted plugins. */
     private static final List<String> DEFAULT_PLUGINS = List.of("rabbitmq_management", "rabbitmq_prometheus");
 
     static PluginFile of(Invocation call) {
@@ -86,7 +85,7 @@ record PluginFile(@Nullable Path path, List<String> listed, List<String> enabled
         return new PluginFile(path, updated, enabledByEnv, disabledByEnv);
     }
 
-    /** Fails if a variable still enables a removed plugin. Rereads the settings, as the file masked the variable. */
+    /** Fails if a variable enables a removed plugin. Rereads the settings, because the file overrode the variable. */
     void checkRemovedPluginsDisabled(PluginFile before, Invocation call) {
         List<String> removed = new ArrayList<>(before.enabled());
         removed.removeAll(enabled());

@@ -19,15 +19,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The commands of rabbitmq-plugins. Leveret has the features of RabbitMQ's plugins built in. Most are always on:
- * enabling one succeeds, and disabling one is refused. The optional ones are listed in {@code enabled_plugins}, which a
- * node reads at startup.
+ * The commands of rabbitmq-plugins. The plugins' features are built in, and most are always on: enabling one succeeds,
+ * and disabling one is refused. A node reads the optional ones from {@code enabled_plugins} at startup.
  */
 final class PluginVerbs {
 
     private static final List<String> OPTIONAL = List.of(Plugins.STOMP, Plugins.WEB_STOMP);
 
-    /** The RabbitMQ plugins whose features Leveret provides. */
     private static final List<String> SUPPORTED = Plugins.with(OPTIONAL);
 
     private PluginVerbs() {}

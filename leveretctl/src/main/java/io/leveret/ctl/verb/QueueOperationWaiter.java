@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Waits for a synchronisation or a rebalance to finish, so that a script can then safely stop a node. */
 final class QueueOperationWaiter {
-    /** How long to wait while no mirror reports a sync, which may not have started or be about to finish. */
+    /** How long to wait while no mirror reports a sync, which may be about to start or to finish. */
     private static final int IDLE_SECONDS = 30;
 
     private static final int REPORT_SECONDS = 2;

@@ -2,7 +2,8 @@ package io.leveret.node.bridge;
 
 /**
  * Adapts the prefetch at a remote broker to the message size. AMQP limits messages rather than bytes, so large messages
- * get a smaller prefetch, which keeps them out of the {@link Spool}. One thread records sizes, and another reads them.
+ * get a smaller prefetch, which keeps them out of the {@link Spool}. One thread records sizes, and another reads the
+ * estimate.
  */
 final class AdaptivePrefetch {
     /** The prefetch to use before any message size is known. */

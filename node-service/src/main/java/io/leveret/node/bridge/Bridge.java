@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A bridge that runs on this node:
+ * Runs one bridge on this node, and reconnects it after failures:
  *
  * <pre>
  *  ┌──────────────────────────────────────────────────────────┐
@@ -33,7 +33,6 @@ import org.slf4j.event.Level;
 final class Bridge implements BridgeRun.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
     private static final long MAX_DELAY_SECONDS = 60;
-    /** Updated by {@link #updatePlan}. */
     private volatile BridgePlan plan;
 
     private final BridgeContext context;
@@ -53,10 +52,7 @@ final class Bridge implements BridgeRun.Owner {
 
     private final Runnable consumersGoneCallback = this::recheckDemand;
 
-    /**
-     * @param timers the executor that schedules reconnects
-     * @param onCompleted called when the message limit is reached, after which the bridge is no longer needed
-     */
+    /** {@code timers} schedules reconnects. {@code onCompleted} runs when the bridge reaches its message limit. */
     Bridge(BridgePlan plan, BridgeContext context, NodeClock clock, SerialExecutor timers, Runnable onCompleted) {
         this.plan = plan;
         this.context = context;
@@ -99,12 +95,7 @@ final class Bridge implements BridgeRun.Owner {
         }
     }
 
-    /**
-     * Closes the source and the target. May be called from any thread.
-     *
-     * @param isPermanent whether the bridge is removed permanently, so that its queue at the source is cleaned up
-     * @param onStopped called once the transfer has stopped
-     */
+    /** Closes both ends, then runs the callback. A permanent stop also cleans up the source's queue. Thread-safe. */
     void stop(boolean isPermanent, Runnable onStopped) {
         thread.execute(() -> {
             isStopped = true;

@@ -7,7 +7,7 @@ import io.leveret.node.bridge.plan.SourceSpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The node services that a bridge uses: it creates sources and targets, and describes this cluster. */
+/** The node services that a bridge uses, such as creating its source and target. */
 interface BridgeContext {
     Source createSource(BridgePlan plan, BrokerAddress address);
 

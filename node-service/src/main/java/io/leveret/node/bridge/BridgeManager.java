@@ -57,12 +57,10 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private static final String DEFAULT_CLUSTER_NAME = "leveret";
 
     /**
-     * The node services that bridges depend on.
+     * The node services that bridges depend on. {@code executor} is an event loop.
      *
      * @param maxMessageBytes the maximum message size; a larger message stays at the remote broker
      * @param memory the pool for the messages that bridges hold
-     * @param dataDir the data directory
-     * @param executor an event loop
      */
     public record Dependencies(
             MetadataStore store,
@@ -116,12 +114,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 executor);
     }
 
-    /**
-     * A bridge that runs on this node.
-     *
-     * @param unackedCount the number of messages that its source has delivered and that are still unacknowledged
-     * @param atMillis the time of the progress snapshot, in epoch milliseconds
-     */
+    /** A bridge on this node, with its progress and unacked message count as of {@code atMillis} (epoch time). */
     public record RunningBridge(
             String task, BridgePlan plan, BridgeProgress.Snapshot progress, int unackedCount, long atMillis) {}
 
@@ -165,8 +158,8 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     }
 
     /**
-     * Returns whether the bridge belongs to a migration, which alone reads existing queues, and can be suspended. An
-     * auto-delete queue would be deleted with the bridge's consumer.
+     * Returns whether the bridge is part of a migration (only those read existing queues) and can be suspended. An
+     * auto-delete queue cannot, because it would be deleted with the bridge's consumer.
      */
     public static boolean isSuspendable(BridgePlan plan) {
         return plan.source().spec() instanceof SourceSpec.ExistingQueue queue && !queue.isAutoDelete();
@@ -392,7 +385,6 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
                 .getOrDefault(DefinitionsImage.CLUSTER_NAME, DEFAULT_CLUSTER_NAME));
     }
 
-    /** Returns the bridges that run on this node. */
     public List<RunningBridge> localBridges() {
         return running.entrySet().stream()
                 .map(entry -> new RunningBridge(

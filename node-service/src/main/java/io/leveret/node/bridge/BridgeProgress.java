@@ -148,13 +148,13 @@ public final class BridgeProgress {
         snapshot = buildSnapshot();
     }
 
-    /** @param newReason the reason why the transfer is stalled; null once it resumes */
+    /** Sets the reason why the transfer is stalled, or null once it resumes. */
     void setStallReason(@Nullable String newReason) {
         stallReason = newReason;
         snapshot = buildSnapshot();
     }
 
-    /** @param count the number of messages that the source has delivered and that are still unacknowledged */
+    /** Sets the number of messages that the source has delivered and that are still unacknowledged. */
     void setUnackedCount(int count) {
         unackedCount = count;
     }

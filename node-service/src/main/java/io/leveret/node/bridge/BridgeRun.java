@@ -33,10 +33,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     private static final long IDLE_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /**
-     * Initial delay before a refused message is republished. It doubles, up to a second if retries are cheap, and
-     * otherwise a minute.
-     */
+    /** Initial delay before republishing a refused message. Doubles up to a minute, or a second for cheap retries. */
     private static final long INITIAL_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /** Time after which a wait for memory is reported. */
@@ -49,7 +46,7 @@ final class BridgeRun implements Source.Listener, Target.Listener, Transfer.Acti
 
     /** The bridge that owns this run, and outlives it. */
     interface Owner {
-        /** May be called from any thread. */
+        /** Returns the current plan. May be called from any thread. */
         BridgePlan plan();
 
         /** Returns the same callback for all runs, because the target queue retains it. Thread-safe. */

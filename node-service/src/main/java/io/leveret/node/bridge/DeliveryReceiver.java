@@ -15,10 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the deliveries of a remote broker, and passes them to the bridge in order. A body is read into memory only
- * if the {@link MessagePool} has capacity. Otherwise it is written to the {@link Spool}, because a broker closes a
- * connection that is not being read, and other bridges may share that connection. Thread-safe. Bound: the prefetch of
- * the source.
+ * Passes a remote broker's deliveries to the bridge in order. A body that does not fit into the {@link MessagePool} is
+ * written to the {@link Spool}, because a broker closes a connection that is not being read, and other bridges may
+ * share that connection. Thread-safe. Bound: the prefetch of the source.
  */
 final class DeliveryReceiver implements MessagePool.Holder {
     /** Estimated memory overhead of a message: its wrapper objects, exchange name and routing key. */

@@ -10,7 +10,6 @@ final class DemandRule {
     private final int pauseThreshold;
     private boolean isConsuming;
 
-    /** @param pauseThreshold the number of ready messages at which the bridge pauses */
     DemandRule(int pauseThreshold) {
         this.pauseThreshold = pauseThreshold;
     }

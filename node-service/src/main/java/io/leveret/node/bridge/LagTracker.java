@@ -16,29 +16,24 @@ final class LagTracker {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private long received;
     private long transferred;
-    /** The time of the previous sample. */
     private long lastSampleMillis;
 
-    /** Records a message delivered by the source. */
     void recordReceived() {
         received++;
     }
 
-    /** Returns the number of messages that the source has delivered. */
     long receivedCount() {
         return received;
     }
 
-    /** Records messages confirmed by the target. */
     void recordTransferred(int count) {
         transferred += count;
     }
 
     /**
-     * Records the length of the source queue. Messages that the source has just sent may still be in flight, so the
-     * current total is attributed to the time of the previous sample.
+     * Records the source queue's length at the given time. Messages that the source has just sent may still be in
+     * flight, so the current total is attributed to the time of the previous sample.
      *
-     * @param nowMillis the time at which the source was queried
      * @return the time, in epoch milliseconds, up to which all queued messages have been transferred; 0 if unknown
      */
     long sample(long nowMillis, long backlog) {

@@ -20,11 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives local sources and targets access to this node, where they publish and consume without a connection.
- *
- * @param clusterName supplies the name of this cluster
- * @param ownerPrefix the prefix for the owner ids of exclusive queues: {@code <node>/<boot>}
- * @param executor an event loop
+ * Gives local sources and targets access to this node, where they publish and consume without a connection. The owner
+ * ids of their exclusive queues start with {@code ownerPrefix}, which is {@code <node>/<boot>}.
  */
 record LocalBroker(
         VirtualHosts vhosts,

@@ -132,7 +132,7 @@ final class LocalSource implements Source {
         private final UnackedSizeTracker unackedSizes = new UnackedSizeTracker();
         private final MessagePool.Share share = memory.share(MessagePool.Use.BRIDGES, this);
         private @Nullable Subscription subscription;
-        /** The size of the last delivery, used as an estimate because the queue does not expose that of the next. */
+        /** Size of the last delivery. It serves as an estimate for the next, whose size the queue does not expose. */
         private volatile int lastMessageBytes = MessagePool.SMALL_BYTES + 1;
 
         private volatile boolean isPaused;

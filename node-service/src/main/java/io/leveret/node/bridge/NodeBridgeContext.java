@@ -19,11 +19,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates the local or remote source and target of one bridge.
- *
- * @param transferCounter counts the messages that all bridges of this node have transferred
- */
+/** Creates the source and target of one bridge. {@code transferCounter} is shared by all bridges of this node. */
 record NodeBridgeContext(
         LocalBroker broker,
         RemoteConnections connections,

@@ -37,7 +37,7 @@ public final class RemoteConnections {
     /** Identifies one of this node's connections in a remote broker's connection list. */
     public record Endpoint(String vhost, String user, int port) {}
 
-    /** A connection that is open, or is being opened by its first user. Guarded by {@link #acquire}. */
+    /** A connection that is open, or is being opened by its first user. Guarded by {@link #pool}. */
     private static final class SharedConnection {
         final Key key;
         final ClientSettings settings;
@@ -66,7 +66,7 @@ public final class RemoteConnections {
         }
     }
 
-    /** The right to use a shared connection. */
+    /** A reservation on a shared connection, held by one source or target. */
     final class Lease implements AutoCloseable {
         private final SharedConnection shared;
         private final RemoteBrokerConnection connection;

@@ -7,11 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** Imports the definitions of another cluster into this one. */
 @FunctionalInterface
 public interface RemoteDefinitionsImporter {
-    /**
-     * Creates the definitions of a remote vhost in this cluster. Blocking.
-     *
-     * @return the failure reason, or null if everything was imported
-     */
+    /** Imports a remote vhost's definitions, and returns the failure reason, or null on success. Blocking. */
     @Nullable
     String importDefinitions(ApiAddress api, VhostName vhost);
 }

@@ -15,18 +15,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries the lengths of a remote broker's queues over AMQP, which works even if its statistics are disabled. Blocking.
- * Not thread-safe.
- */
+/** Queries remote queue lengths over AMQP, which works even with statistics disabled. Blocking; not thread-safe. */
 public final class RemoteQueueInspector implements AutoCloseable {
     /** Number of pipelined requests. A refusal closes the channel, so the requests after it are resent. */
     private static final int BATCH_SIZE = 100;
 
-    /**
-     * @param ready the number of ready messages, excluding unacknowledged ones; null if unknown
-     * @param error the reason why the length is unknown
-     */
+    /** A queue's length, excluding unacked messages. If unknown, {@code ready} is null and {@code error} says why. */
     public record QueueLength(
             @Nullable Long ready, int consumers, @Nullable String error) {
         private static final QueueLength EMPTY = new QueueLength(0L, 0, null);

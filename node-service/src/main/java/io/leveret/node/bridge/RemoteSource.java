@@ -154,7 +154,7 @@ final class RemoteSource implements Source {
         void run() throws ClientException, BridgeException;
     }
 
-    /** Runs the step, and reports a failure to the listener, which ends this source. */
+    /** Runs the step, and reports a failure to the listener, which closes this source. */
     private void runOrFail(Step step) {
         try {
             step.run();

@@ -30,10 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class RemoteTarget implements Target {
     private static final QueueDemand CONSTANT_DEMAND = new QueueDemand(0, 1, true);
 
-    /**
-     * Limit on bytes waiting for the socket without confirms, when the source has already released them. With confirms,
-     * the memory pool is the bound.
-     */
+    /** Limit on unsent bytes when confirms are off. With confirms, the source's memory reservation bounds them. */
     private static final long MAX_UNSENT_BYTES = 64 << 10;
 
     private final RemoteConnections connections;

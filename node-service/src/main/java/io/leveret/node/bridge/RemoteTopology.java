@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Declares objects at a remote broker. Each call uses a new channel, because the broker closes the channel on a
- * refusal. Not thread-safe.
- */
+/** Declares objects at a remote broker, on a new channel per call because a refusal closes it. Not thread-safe. */
 final class RemoteTopology implements Topology {
     /** Matches the "not found" errors that RabbitMQ returns for a queue that exists but is unreachable. */
     private static final Pattern UNREACHABLE =

@@ -22,19 +22,10 @@ interface Source {
         void onFailure(String reason);
     }
 
-    /**
-     * The state of the source when it was opened.
-     *
-     * @param messageCount the number of messages in the queue
-     * @param clusterName the cluster name that the broker reports; empty if it reports none
-     */
+    /** The queue length at the time of opening, and the cluster name that the broker reports (empty if none). */
     record OpenResult(long messageCount, String clusterName) {}
 
-    /**
-     * Declares the source, and starts delivering unless paused. Releases all resources if it fails.
-     *
-     * @param isPaused whether deliveries wait until they are resumed with {@link #setPaused}
-     */
+    /** Declares the source, and starts delivering unless paused. Releases all resources if it fails. */
     OpenResult open(Listener listener, boolean isPaused) throws BridgeException;
 
     /** Returns the number of ready messages in the queue, excluding those already delivered. */

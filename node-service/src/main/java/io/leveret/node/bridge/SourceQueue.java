@@ -10,11 +10,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The queue that a source consumes.
- *
- * @param bindingSync null unless the source is a {@link SourceSpec.FederatedExchange}
- */
+/** The queue that a source consumes. {@code bindingSync} is null unless the source is a federated exchange. */
 record SourceQueue(String name, @Nullable UpstreamBindingSync bindingSync) {
     /** @param bindings returns the currently desired upstream bindings for the relay with a given suffix */
     static SourceQueue declare(Topology topology, BridgePlan plan, Function<String, Set<UpstreamBinding>> bindings)

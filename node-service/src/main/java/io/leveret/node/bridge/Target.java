@@ -25,10 +25,8 @@ interface Target {
         void onUnroutable();
 
         /**
-         * Called on the bridge's thread when a message is unroutable in this cluster, to import the source's
-         * definitions.
-         *
-         * @return whether newer definitions were imported, which may contain the message's queue
+         * Imports the source's definitions when a message is unroutable in this cluster. Called on the bridge's thread.
+         * Returns whether newer definitions were imported, which may contain the message's queue.
          */
         boolean refreshDefinitionsFor(long tag);
 
@@ -45,25 +43,16 @@ interface Target {
     /** Opens the target. Releases all resources if it fails. */
     void open(Listener listener) throws BridgeException;
 
-    /**
-     * @param tag the message's delivery tag at its source, which stays the same for a retry
-     * @param isPossibleDuplicate whether the target may already have the message
-     */
+    /** Publishes a message under its source delivery tag, which stays the same for a retry. */
     void publish(long tag, Message message, boolean isPossibleDuplicate);
 
-    /**
-     * Returns whether a bridge without confirms may publish more. If not, {@link Listener#onWritable} is called later.
-     */
+    /** Returns whether a bridge without confirms may publish more. If not, {@link Listener#onWritable} follows. */
     boolean isWritable();
 
     /** Returns whether any publishes are still waiting to be written to a remote broker. */
     boolean hasUnsent();
 
-    /**
-     * Queries whether the target queue's consumers are waiting for messages. Non-blocking and thread-safe.
-     *
-     * @param onNoConsumers see {@link QueueHandle#demand}
-     */
+    /** Queries whether consumers are waiting, like {@link QueueHandle#demand}. Non-blocking and thread-safe. */
     CompletionStage<QueueDemand> queryDemand(Runnable onNoConsumers);
 
     void close();

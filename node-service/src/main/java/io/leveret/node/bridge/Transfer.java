@@ -14,15 +14,12 @@ import java.util.TreeMap;
  * <p>Bound: the source's prefetch, since each unacknowledged message is held at most once.
  */
 final class Transfer {
-    /** Number of messages published one at a time after a refusal, so that none overtakes one that is refused again. */
+    /** Number of messages published one by one after a refusal, so that a second refusal cannot reorder them. */
     static final int SERIAL_PUBLISHES_AFTER_REFUSAL = 100;
 
     /** Performs the publishes and acks on behalf of the transfer. */
     interface Actions {
-        /**
-         * Returns whether the target accepts more. If not, {@link Transfer#publishPending} is called once it has caught
-         * up.
-         */
+        /** Returns whether the target accepts more. If not, {@link Transfer#publishPending} runs once it does. */
         boolean isWritable();
 
         void publish(SourceMessage message);
@@ -52,7 +49,6 @@ final class Transfer {
         this.actions = actions;
     }
 
-    /** Called when the source has delivered a message. */
     void onMessage(SourceMessage message) {
         waiting.put(message.tag(), message);
         publishPending();
@@ -125,11 +121,7 @@ final class Transfer {
         return messages.isEmpty() ? Long.MAX_VALUE : messages.firstKey();
     }
 
-    /**
-     * Holds the refused messages, and suspends publishing until {@link #retry}.
-     *
-     * @return whether this call started the suspension, so that the caller must schedule the retry
-     */
+    /** Holds refused messages until {@link #retry}. Returns true if the caller must now schedule that retry. */
     boolean onRefused(List<Long> tags) {
         boolean wasAwaitingRetry = isAwaitingRetry;
         for (long tag : tags) {
@@ -148,7 +140,6 @@ final class Transfer {
         publishPending();
     }
 
-    /** Returns whether a refused message is waiting for its retry. */
     boolean isAwaitingRetry() {
         return isAwaitingRetry;
     }

@@ -92,7 +92,6 @@ final class UpstreamBindingSync {
         }
     }
 
-    /** Deletes the relays and the queue. */
     void delete() throws BridgeException {
         for (String relaySuffix : SUFFIXES) {
             topology.deleteExchange(relayName(relaySuffix));

@@ -1,7 +1,6 @@
 /**
- * Bridges, which consume messages from a queue or exchange of one broker and publish them to another. Shovels,
- * federation links and migrations are bridges. Start with {@link io.leveret.node.bridge.BridgeManager}, then
- * {@link io.leveret.node.bridge.Bridge}.
+ * Bridges consume from a queue or exchange of one broker and publish to another. Shovels, federation links and
+ * migrations are bridges. Start with {@code BridgeManager}, then {@code Bridge}.
  */
 @NullMarked
 package io.leveret.node.bridge;

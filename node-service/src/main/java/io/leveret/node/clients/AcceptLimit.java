@@ -23,7 +23,6 @@ public final class AcceptLimit {
     private final List<Channel> listeners = new ArrayList<>();
     private long socketCount;
 
-    /** @param maxSockets the number of client sockets at which the listeners stop accepting */
     AcceptLimit(long maxSockets) {
         this.maxSockets = maxSockets;
     }

@@ -57,7 +57,7 @@ public final class AdmissionController {
     /** Source of jitter, so that competing requests do not retry at the same time. */
     private final AtomicInteger jitter;
 
-    /** @param seed the initial jitter value, which must differ between nodes */
+    /** The {@code seed} is the initial jitter value, and must differ between nodes. */
     AdmissionController(ServerLimits limits, Permissions permissions, RemoteUsageProvider remote, int seed) {
         this.limits = limits;
         this.permissions = permissions;
@@ -105,17 +105,14 @@ public final class AdmissionController {
 
     private record NodeLocalKey(String name) implements Key {}
 
-    /**
-     * An amount that a permit requests against one limit, with the error message for exceeding it. A negative maximum
-     * means no limit.
-     */
+    /** The amount that a permit requests against one limit (none if negative), and the error for exceeding it. */
     private record Claim(Key key, int amount, long max, String error) {
         Claim(Key key, long max, String error) {
             this(key, 1, max, error);
         }
     }
 
-    /** @param table client-supplied properties or arguments that the node retains, and so counts as heap */
+    /** Claims heap for an object, and for the client's properties or arguments that the node retains with it. */
     private Claim heapClaim(int kib, Map<String, ?> table) {
         long maxBytes = Math.min(limits.maxClientBytes(), availableHeap.getAsLong());
         String error = "the connections, channels and consumers of this node have reached their limit of "

@@ -53,11 +53,7 @@ public record ChannelStatistics(
             long acked,
             long redelivered) {}
 
-    /**
-     * The channel's publish counts for one exchange.
-     *
-     * @param publishOut the number of copies that queues received
-     */
+    /** The channel's publish counts for one exchange. {@code publishOut} counts the copies that queues received. */
     public record Exchange(String exchange, long publishIn, long publishOut, long returned, long dropped) {}
 
     /** The number of the channel's publishes that reached one queue through one exchange. */
@@ -74,12 +70,7 @@ public record ChannelStatistics(
             long acked,
             long redelivered) {}
 
-    /**
-     * A consumer of the channel. The statistics of its queue have an entry with the same id, which shows whether it is
-     * active.
-     *
-     * @param consumerId as in {@link io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics}
-     */
+    /** A consumer of the channel. The queue's statistics entry with the same id shows whether it is active. */
     public record Consumer(
             String consumerId,
             String consumerTag,

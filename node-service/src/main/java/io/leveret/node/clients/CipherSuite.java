@@ -3,9 +3,8 @@ package io.leveret.node.clients;
 import java.util.Locale;
 
 /**
- * The components of a cipher suite's name, as shown in listings: {@code TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384} becomes
- * ecdhe_rsa, aes_256_gcm and aead. The key exchange of a TLS 1.3 suite is shown as "any", because its name does not
- * include one.
+ * The parts of a cipher suite's name, for listings: {@code TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384} becomes ecdhe_rsa,
+ * aes_256_gcm and aead. A TLS 1.3 name has no key exchange, so that is shown as "any".
  */
 record CipherSuite(String keyExchange, String cipher, String hash) {
     private static final String PREFIX = "tls_";

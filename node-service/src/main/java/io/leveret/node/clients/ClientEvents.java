@@ -32,7 +32,7 @@ final class ClientEvents implements ConnectionContext.LifecycleListener {
         return target != null && target.hasSubscribers() ? target : null;
     }
 
-    /** @param error the reason why the login failed, or null if it succeeded */
+    /** Publishes a login event. The error is null if the login succeeded. */
     void onLogin(Endpoints endpoints, String mechanism, String user, @Nullable String error) {
         BrokerEvents target = activeTarget();
         if (target != null) {

@@ -85,9 +85,8 @@ public final class ClientLogin {
     }
 
     /**
-     * @param password null to log in as the user of the client's certificate
-     * @param onResult receives the login, or null for invalid credentials, which the protocol reports through
-     *     {@link LoginDelay}
+     * Logs in with a password or, if that is null, with the client's certificate. The callback receives null for
+     * invalid credentials, which the protocol reports through {@link LoginDelay}.
      */
     public void logIn(String mechanism, String user, byte @Nullable [] password, Consumer<@Nullable Login> onResult) {
         Authenticator authenticator = services.authenticator();
@@ -127,7 +126,7 @@ public final class ClientLogin {
         }
     }
 
-    /** @param properties retained by the node, and so counted against the heap limit for clients */
+    /** Admits the client to a vhost. Its properties are retained, and so count against the clients' heap limit. */
     public void openVhost(Login login, String vhostName, Map<String, ?> properties, Consumer<VirtualHost> onResult) {
         String refusal = registry.refusalReason();
         if (refusal != null) {
@@ -239,10 +238,8 @@ public final class ClientLogin {
     }
 
     /**
-     * Renews the token of an open connection. Always succeeds for a password login, which does not expire.
-     *
-     * @param onResult receives the reason for a refusal, or null on success
-     * @param onCheckFailed receives the reason if the token could not be checked
+     * Renews the token of an open connection; always succeeds for a password login. {@code onResult} receives the
+     * reason for a refusal or null, and {@code onCheckFailed} the reason why the token could not be checked.
      */
     public void updateSecret(byte[] secret, Consumer<@Nullable String> onResult, Consumer<String> onCheckFailed) {
         Login current = client.context().login();

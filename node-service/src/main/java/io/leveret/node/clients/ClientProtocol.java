@@ -10,12 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A client-facing protocol and its listener configuration. */
 public interface ClientProtocol {
-    /**
-     * The protocol's name in each kind of output.
-     *
-     * @param eventName the name in events, which matches RabbitMQ's
-     * @param metricLabel the label value in the login metrics
-     */
+    /** The protocol's name in logs, listings, events (where it matches RabbitMQ's) and login metrics. */
     record DisplayNames(String logName, String listingName, String eventName, String metricLabel) {}
 
     DisplayNames names();

@@ -57,7 +57,7 @@ public final class ClientServer implements AutoCloseable {
     private int tlsPort;
     private volatile boolean isSuspended;
 
-    /** @param ownerPrefix the prefix of connection ids; unique per node and start, so that the ids never repeat */
+    /** {@code ownerPrefix} starts every connection id. It is unique per node and start, so ids never repeat. */
     public ClientServer(
             ServerLimits limits,
             String ownerPrefix,
@@ -111,11 +111,7 @@ public final class ClientServer implements AutoCloseable {
         return registry;
     }
 
-    /**
-     * Starts the listeners. Blocks until their ports are bound, so it must not be called on an event loop.
-     *
-     * @return the last port bound without TLS, or 0 if there is none
-     */
+    /** Binds the ports, and returns the last one without TLS, or 0. Blocks, so never call it on an event loop. */
     public synchronized int start() {
         int port = 0;
         failedPorts.clear();
@@ -137,10 +133,8 @@ public final class ClientServer implements AutoCloseable {
     }
 
     /**
-     * Closes or reopens the listening ports, without affecting connections. Blocks, so it must not be called on an
-     * event loop.
-     *
-     * @throws IllegalStateException if a port is in use, in which case all ports stay closed
+     * Closes or reopens the listening ports, without affecting connections. Blocks, so never call it on an event loop.
+     * If a port is in use, throws {@link IllegalStateException} and leaves all ports closed.
      */
     public synchronized void setSuspended(boolean suspend) {
         if (suspend && !listeners.isEmpty()) {
@@ -157,10 +151,7 @@ public final class ClientServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Whether an {@linkplain ClientProtocol#isOptional optional} protocol failed to bind this port. May be called from
-     * any thread.
-     */
+    /** Whether an {@linkplain ClientProtocol#isOptional optional} protocol failed to bind this port. Thread-safe. */
     public boolean failedToBind(int port) {
         return failedPorts.contains(port);
     }

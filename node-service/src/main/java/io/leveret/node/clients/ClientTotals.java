@@ -33,10 +33,7 @@ public final class ClientTotals {
 
     ClientTotals() {}
 
-    /**
-     * Returns a total, which includes everything reported by {@link ConnectionRegistry#connections} and
-     * {@link ConnectionRegistry#channels} so far.
-     */
+    /** Returns a total, including all that the connection and channel listings have reported so far. */
     public long get(Total total) {
         return sums.get(total.ordinal());
     }

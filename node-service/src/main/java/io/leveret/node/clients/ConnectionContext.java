@@ -11,11 +11,8 @@ import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * The state shared by the channels of one open connection. Used on the connection's event loop.
- *
- * @param name the connection's name in listings
- * @param owner the connection's id as the owner of exclusive queues
- * @param permissions checks the user's permissions in the vhost
+ * The state shared by the channels of one open connection. {@code name} is shown in listings, and {@code owner}
+ * identifies the connection as the owner of exclusive queues. Used on the connection's event loop.
  */
 public record ConnectionContext(
         String name,
@@ -38,7 +35,6 @@ public record ConnectionContext(
 
         void onChannelClosed(ConnectionContext conn, int channel);
 
-        /** @param isNoAck whether the client consumes without acknowledgements */
         void onConsumerCreated(
                 ConnectionContext conn, int channel, QueueName queue, SubscriptionOptions options, boolean isNoAck);
 

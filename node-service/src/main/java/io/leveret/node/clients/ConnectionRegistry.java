@@ -21,10 +21,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks this node's open client connections, and lists, blocks and closes them. Thread-safe; statistics are read on
- * each connection's event loop.
- */
+/** Lists, blocks and closes this node's client connections. Thread-safe; reads statistics on their event loops. */
 public final class ConnectionRegistry {
     private final AdmissionController admission;
     private final ClientTotals totals = new ClientTotals();
@@ -239,17 +236,13 @@ public final class ConnectionRegistry {
         refusalReason = isRefusalPermanent ? refusalReason : reason;
     }
 
-    /**
-     * Permanently refuses new connections because the node is stopping. {@link #resumeAccepting} does not undo this.
-     */
+    /** Refuses new connections because the node is stopping. {@link #resumeAccepting} does not undo this. */
     public synchronized void refusePermanently(String reason) {
         isRefusalPermanent = true;
         refusalReason = reason;
     }
 
-    /**
-     * Refuses new connections with this reason until it is set to null. {@link #resumeAccepting} does not undo this.
-     */
+    /** Refuses new connections until the reason is set to null. {@link #resumeAccepting} does not undo this. */
     public void refuseForMaintenance(@Nullable String reason) {
         maintenanceReason = reason;
     }
@@ -268,10 +261,7 @@ public final class ConnectionRegistry {
         refusalReason = isRefusalPermanent ? refusalReason : null;
     }
 
-    /**
-     * Blocks each connection at its next publish because of an alarm. Clients that support connection.blocked are sent
-     * the reason.
-     */
+    /** Blocks each connection at its next publish, for an alarm. Sends connection.blocked where it is supported. */
     public void block(String reason) {
         alarmReason = reason;
     }

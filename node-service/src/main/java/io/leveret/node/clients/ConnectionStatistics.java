@@ -39,12 +39,7 @@ public record ConnectionStatistics(
         long sentFrames,
         long sendPendingBytes,
         PublishMemoryUsage memoryUsage) {
-    /**
-     * The connection's use of the memory for messages in transit.
-     *
-     * @param memoryBytes the bytes that it holds
-     * @param state the reason why it holds or is waiting for that memory
-     */
+    /** The bytes that the connection holds for messages in transit, and why it holds or awaits them. */
     public record PublishMemoryUsage(long memoryBytes, String state) {
         static PublishMemoryUsage of(ReadingGate gate, IncomingBodies bodies) {
             PublishWindow window = gate.window();

@@ -3,9 +3,8 @@ package io.leveret.node.clients;
 import io.leveret.node.runtime.Cancellable;
 
 /**
- * Limits how long a closing connection may process data that it has already read. The timer restarts while the
- * connection is publishing, or is waiting for memory or its window; responses and publish deadlines end such waits.
- * Used on the connection's event loop.
+ * Limits how long a closing connection may process data that it has already read. The timer restarts while it is
+ * publishing, or waiting for memory or its window; publish deadlines bound such waits. Used on its event loop.
  */
 final class DrainTimeout implements Cancellable {
     private final ReadingGate gate;

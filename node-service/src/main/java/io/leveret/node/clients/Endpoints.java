@@ -6,11 +6,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two ends of a client connection, and the TLS session between them.
- *
- * @param remote the client's address
- * @param local the address of this node, or of its proxy, that the client connected to
- * @param tls null for a connection without TLS
+ * The two ends of a client connection, and their TLS session, if any. {@code local} is the address that the client
+ * connected to, on this node or its proxy.
  */
 public record Endpoints(
         InetSocketAddress remote,

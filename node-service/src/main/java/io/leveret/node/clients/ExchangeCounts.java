@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Counts one channel's publishes per exchange. Used on the connection's event loop. Consecutive publishes to the same
- * exchange need no lookup.
- */
+/** Counts one channel's publishes per exchange, and caches the last lookup. Used on the connection's event loop. */
 public final class ExchangeCounts {
     /** Maximum number of exchanges counted individually. The rest appear only in the channel's totals. */
     private static final int MAX_EXCHANGES = 1024;

@@ -7,10 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 
-/**
- * Per-exchange totals of the publishes that are not counted by an open channel. Thread-safe. Bound: one entry per
- * existing exchange.
- */
+/** Per-exchange totals of publishes that no open channel counts. Thread-safe. Bound: one entry per exchange. */
 final class ExchangeTotals {
     private final ConcurrentMap<ExchangeName, PublishCounts> totals = new ConcurrentHashMap<>();
     private volatile Predicate<ExchangeName> exists = name -> true;

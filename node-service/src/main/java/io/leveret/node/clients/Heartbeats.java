@@ -16,12 +16,7 @@ final class Heartbeats {
     private int silentIntervals;
     private boolean isMidInterval;
 
-    /**
-     * Advances by half an interval, and returns the action that is due.
-     *
-     * @param sentFrames the number of frames sent so far
-     * @param receivedCount a counter that increases whenever data is received
-     */
+    /** Advances by half an interval, given the cumulative traffic counters, and returns the action that is due. */
     TickAction tick(long sentFrames, long receivedCount, boolean isReading) {
         boolean isSendDue = sentFrames == lastSent;
         lastSent = isSendDue ? sentFrames + 1 : sentFrames; // the heartbeat itself must not postpone the next one

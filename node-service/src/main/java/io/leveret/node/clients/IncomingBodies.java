@@ -37,7 +37,7 @@ public final class IncomingBodies {
     /** An upload that takes this long counts as slow. */
     static final int SLOW_UPLOAD_SECONDS = 2;
 
-    /** How long a slow upload that cannot move to {@link Use#STALLED} may delay others. Less than {@link #MAX_WAIT_SECONDS}. */
+    /** How long a slow upload may delay others if {@link Use#STALLED} is full. Below {@link #MAX_WAIT_SECONDS}. */
     static final int MAX_BLOCKING_SECONDS = 20;
 
     /** Check interval. Time is counted in checks, so that a pause of the node does not count against a client. */
@@ -78,10 +78,7 @@ public final class IncomingBodies {
         /** Called when the node currently has no memory for the body. */
         void onBodyRefused();
 
-        /**
-         * Called when the client has stopped or is too slow. The listener must release the reservation, and report the
-         * reason to the client.
-         */
+        /** Called when the client is too slow. The listener must release the reservation and report the reason. */
         void onBodyTimedOut(String reason);
     }
 
@@ -99,10 +96,8 @@ public final class IncomingBodies {
     }
 
     /**
-     * Reserves memory for a body whose header has arrived.
-     *
-     * @param listener may be notified of a grant before this returns
-     * @return the reservation, which must be released when the body is complete or abandoned
+     * Reserves memory for a body whose header has arrived. The listener may be notified before this returns. The
+     * reservation must be released when the body is complete or abandoned.
      */
     public Reservation reserve(int bytes, BodyListener listener) {
         boolean isRegular = bytes <= MAX_REGULAR_BODY_BYTES && regularBytes + bytes <= MAX_REGULAR_TOTAL_BYTES;
@@ -118,10 +113,7 @@ public final class IncomingBodies {
         return claim;
     }
 
-    /**
-     * Records the size of the incomplete frame after a read, as a slow client may need longer than the timeout for one
-     * frame.
-     */
+    /** Records the size of the incomplete frame after a read, since one frame may take longer than the timeout. */
     public void onRead(int incompleteFrameBytes) {
         bufferedBytes = incompleteFrameBytes;
     }
@@ -273,7 +265,7 @@ public final class IncomingBodies {
             }
         }
 
-        /** @param cause a phrase that ends with a number of seconds, without the unit */
+        /** Times out the upload. The cause must end with a number of seconds, without the unit. */
         private void timeOut(String cause) {
             listener.onBodyTimedOut("timed out waiting for the rest of a message body of " + bytes + " bytes: " + cause
                     + " s while other publishers waited for memory");

@@ -27,16 +27,12 @@ public final class LoginDelay {
         this.clock = clock;
     }
 
-    /**
-     * Delays the response to a failed login. The delay grows with the user's failures from the client's address.
-     *
-     * @param onLimitReached runs immediately instead if too many responses are already delayed
-     */
+    /** Like {@link #delay}, for a failed login. The delay grows with the user's failures from this address. */
     public void delayLoginFailure(String user, long baseDelayNanos, Runnable respond, Runnable onLimitReached) {
         delay(baseDelayNanos + throttle.delayNanos(user, address, clock.nanoTime()), respond, onLimitReached);
     }
 
-    /** @param onLimitReached runs immediately instead if too many responses are already delayed */
+    /** Delays a response, or runs {@code onLimitReached} immediately if too many are already delayed. */
     public void delay(long nanos, Runnable respond, Runnable onLimitReached) {
         cancel();
         if (nanos == 0) {

@@ -14,10 +14,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs the largest memory holders when a publisher waits a long time for memory, at most once a minute. Owned by its
- * executor.
- */
+/** Logs the top memory holders, at most once a minute, when a publisher waits too long. Owned by its executor. */
 public final class MemoryWaitLogger {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWaitLogger.class);
     private static final int CHECK_SECONDS = 5;

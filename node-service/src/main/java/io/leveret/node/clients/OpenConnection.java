@@ -46,7 +46,7 @@ public interface OpenConnection {
         return true;
     }
 
-    /** Must be called on the connection's event loop. */
+    /** Returns the connection's statistics. Must be called on its event loop. */
     ConnectionStatistics statistics();
 
     /** Returns one entry per channel. Must be called on the connection's event loop. */

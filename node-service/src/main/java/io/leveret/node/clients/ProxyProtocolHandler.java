@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the start of a connection and its TLS handshake until the PROXY protocol header has identified the client.
- * Trusted proxies must send a header, and other peers must not. Used on the socket's event loop. Bound: one header.
+ * Delays a connection and its TLS handshake until the PROXY protocol header has identified the client. Trusted proxies
+ * must send a header, and other peers must not. Used on the socket's event loop. Bound: one header.
  */
 final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
@@ -35,7 +35,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
     private boolean isFromProxy;
     private boolean isRefused;
 
-    /** @param addHandlers appends the handlers for the data that follows the header */
+    /** {@code addHandlers} appends the handlers for the data that follows the header. */
     ProxyProtocolHandler(Networks proxies, Runnable addHandlers) {
         this.proxies = proxies;
         this.addHandlers = addHandlers;
@@ -70,10 +70,7 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Detects a header by its first byte, because the codec needs 13 bytes but an AMQP client sends only 8 before
-     * waiting for a response.
-     */
+    /** Detects a header by its first byte: the codec needs 13 bytes, but an AMQP client sends 8 and then waits. */
     private void onFirstBytes(ChannelHandlerContext ctx, ByteBuf in) {
         byte first = in.getByte(in.readerIndex());
         boolean isHeader = first == 'P' || first == '\r';

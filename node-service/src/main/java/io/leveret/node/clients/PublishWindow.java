@@ -24,10 +24,7 @@ public final class PublishWindow {
     /** Maximum unconfirmed bytes, counting a message once per queue. A single publish may exceed it. */
     public static final long MAX_BYTES = 16L << 20;
 
-    /**
-     * Maximum bytes buffered by a connection's transactions. Beyond it a transaction fails, as it cannot apply
-     * backpressure.
-     */
+    /** Maximum bytes in a connection's transactions. Beyond it they fail, as backpressure cannot be applied. */
     static final long MAX_TRANSACTION_BYTES = 64L << 20;
 
     private final MessagePool pool;
@@ -40,7 +37,7 @@ public final class PublishWindow {
     private boolean isLastDestinationStalled;
     private long transactionBytes;
 
-    /** @param isCongested true while the disk cannot keep up with the journal */
+    /** {@code isCongested} returns true while the disk cannot keep up with the journal. */
     public PublishWindow(MessagePool pool, BooleanSupplier isCongested, SerialExecutor executor) {
         this.pool = pool;
         this.isCongested = isCongested;
@@ -71,7 +68,7 @@ public final class PublishWindow {
         memory.close();
     }
 
-    /** @param isReserved see {@link PublishMemory#charge(int, RoutedMessage, boolean, boolean)} */
+    /** Adds a publish. {@code isReserved} means that {@link PublishMemory#reserveCopies} was called for it. */
     public Charge add(RoutedMessage routed, boolean isReserved) {
         isLastDestinationStalled = routed.isStalled();
         return add(memory.charge(routed.message().memoryBytes(), routed, isReserved, isLastDestinationStalled));

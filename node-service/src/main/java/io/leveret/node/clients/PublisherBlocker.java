@@ -17,9 +17,7 @@ public final class PublisherBlocker {
     private final Consumer<@Nullable String> notifier;
     private @Nullable CompletableFuture<Void> unblocked;
 
-    /**
-     * @param notifier notifies the client, with the reason when it is blocked and with null when it is unblocked
-     */
+    /** The notifier passes the reason to the client when it is blocked, and null when it is unblocked. */
     public PublisherBlocker(
             ConnectionRegistry registry, ConnectionContext context, Consumer<@Nullable String> notifier) {
         this.registry = registry;

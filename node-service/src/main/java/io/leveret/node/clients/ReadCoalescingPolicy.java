@@ -42,12 +42,7 @@ final class ReadCoalescingPolicy {
         periodStart = nowNanos;
     }
 
-    /**
-     * Records a read that contained publishes.
-     *
-     * @param publishes the connection's total number of publishes so far
-     * @return whether to pause before the next read
-     */
+    /** Records a read with publishes, given their total so far. Returns whether to pause before the next read. */
     boolean recordRead(long nowNanos, long publishes, int readBytes) {
         long elapsedNanos = nowNanos - periodStart;
         if (elapsedNanos >= PERIOD_NANOS) {
@@ -58,7 +53,7 @@ final class ReadCoalescingPolicy {
         return isPausing && readBytes < FULL_READ_BYTES;
     }
 
-    /** @param rate publishes per pause interval */
+    /** Starts or stops pausing, given the last period's rate in publishes per pause interval. */
     private void evaluatePeriod(double rate) {
         if (!isPausing) {
             backoffPeriods = Math.max(0, backoffPeriods - 1);

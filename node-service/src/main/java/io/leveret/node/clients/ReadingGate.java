@@ -204,11 +204,7 @@ public final class ReadingGate {
         return isReading;
     }
 
-    /**
-     * Returns the state of a running connection for listings: running, blocking, blocked or flow.
-     *
-     * @param hasAlarm whether there is an alarm, which blocks the connection at its next publish
-     */
+    /** Returns the state for listings: running, flow, blocked, or blocking (an alarm will block the next publish). */
     String listingState(boolean hasAlarm) {
         if (isBlocked) {
             return "blocked";

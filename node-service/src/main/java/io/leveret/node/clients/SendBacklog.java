@@ -332,9 +332,8 @@ final class SendBacklog {
     }
 
     /**
-     * Discards all queued frames, and any that are added later. Idempotent.
-     *
-     * @param leadingFrames takes ownership of the encoded frames that precede any large body or spooled entry
+     * Discards all queued frames, and any added later. Idempotent. The consumer takes ownership of the encoded frames
+     * that precede any large body or spooled entry.
      */
     void close(Consumer<ByteBuf> leadingFrames) {
         isClosed = true;

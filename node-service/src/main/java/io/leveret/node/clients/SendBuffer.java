@@ -91,9 +91,9 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     }
 
     /**
-     * @param gate stopped while the client has too much unread data
-     * @param onWritable runs on the loop when queues may deliver again after {@link #isWritable} was false
-     * @param closeConnection closes the connection; runs on the loop, with the reason for the log
+     * Creates a send buffer. Both callbacks run on the loop: {@code onWritable} when queues may deliver again, and
+     * {@code closeConnection} with the reason for the log. The gate is closed while the client has too much unread
+     * data.
      */
     public SendBuffer(
             Channel socket,

@@ -70,9 +70,8 @@ public final class SendSpool implements AutoCloseable {
     }
 
     /**
-     * @param memory accounts for the frames that are not in a file
-     * @param worker runs the file operations, in order
-     * @param freeDiskBytes the free space above the disk alarm limit; may be negative
+     * Creates a spool. The worker must run file operations in order. {@code memory} accounts for the frames that are
+     * not in a file, and {@code freeDiskBytes} is the space above the disk alarm limit, which may be negative.
      */
     public SendSpool(DeliveryMemory memory, Path directory, Executor worker, LongSupplier freeDiskBytes) {
         this.memory = memory;

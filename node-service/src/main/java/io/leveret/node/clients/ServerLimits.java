@@ -3,23 +3,15 @@ package io.leveret.node.clients;
 import io.leveret.node.runtime.HeapBudget;
 
 /**
- * Per-node limits on clients.
- *
- * @param maxConnections maximum number of open connections; negative for no limit
- * @param maxChannels maximum number of open channels across all connections; negative for no limit
- * @param maxMessageBytes maximum size of a message body
- * @param maxClientBytes maximum estimated heap usage of all connections, channels and consumers
+ * Per-node limits on clients. Connection and channel limits are negative if unlimited. {@code maxMessageBytes} limits a
+ * body, and {@code maxClientBytes} the estimated heap use of all connections, channels and consumers.
  */
 public record ServerLimits(
         long maxConnections, long maxChannels, int maxMessageBytes, long maxClientBytes, ConsumerLimits consumers) {
     /** Upper bound for {@code maxMessageBytes}. A larger body would not fit into an inter-node frame. */
     public static final int BODY_BYTES_LIMIT = 128 << 20;
 
-    /**
-     * Returns RabbitMQ's defaults, with a lower body limit on a small heap. Clients may use half of the heap.
-     *
-     * @param heapBytes the maximum heap size
-     */
+    /** Returns RabbitMQ's defaults, with a lower body limit on a small heap. Clients may use half of the heap. */
     public static ServerLimits defaults(long heapBytes) {
         return new ServerLimits(
                 -1,

@@ -31,7 +31,6 @@ public final class SlowClientMonitor {
     private long acceptedAtStart;
     private Cancellable timer = () -> {};
 
-    /** The connection's output counters. */
     interface OutputCounters {
         /** Total bytes that the socket has accepted. May vary slightly with the number of pending bytes. */
         long acceptedBytes();

@@ -9,10 +9,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Delays the start of a connection until its TLS handshake has succeeded. A client that does not speak TLS, or has no
- * valid certificate, costs only a socket and a log line.
- */
+/** Delays a connection until its TLS handshake succeeds, so a failed client costs only a socket and a log line. */
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
 

@@ -17,12 +17,7 @@ import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of a TLS handshake: the protocol, the cipher suite and the client's certificate.
- *
- * @param protocol such as {@code tlsv1.3}
- * @param peer null if the client did not present a certificate
- */
+/** The result of a TLS handshake: the protocol (such as {@code tlsv1.3}), cipher suite and any client certificate. */
 public record TlsSession(
         String protocol,
         String keyExchange,
@@ -31,11 +26,8 @@ public record TlsSession(
         @Nullable Peer peer) {
 
     /**
-     * A verified client certificate.
-     *
-     * @param subject in RFC 4514 format, most specific component first
-     * @param commonName the subject's common names, comma-separated; empty if there are none
-     * @param validity the certificate's validity period
+     * A verified client certificate. The subject is in RFC 4514 format, most specific component first.
+     * {@code commonName} holds the subject's common names, comma-separated, and may be empty.
      */
     public record Peer(String subject, String commonName, String issuer, String validity) {
         /** Returns the user name from the certificate, or an empty string if it has none. */

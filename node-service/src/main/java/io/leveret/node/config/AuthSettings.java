@@ -68,10 +68,7 @@ final class AuthSettings {
         };
     }
 
-    /**
-     * Returns the users restricted to loopback connections; empty for {@code none}. Excludes {@code guest} if that user
-     * may connect remotely.
-     */
+    /** Returns the users restricted to loopback connections, without {@code guest} if it may connect remotely. */
     private static Set<String> loopbackUsers(EnvironmentSettings env) {
         String list = env.string("LEVERET_LOOPBACK_USERS", "guest");
         Set<String> users = new HashSet<>();

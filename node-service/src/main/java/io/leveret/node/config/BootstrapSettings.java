@@ -22,8 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings for bootstrapping a cluster and initialising new vhosts, and the definitions that a node loads at each
- * start.
+ * Settings for bootstrapping a cluster, initialising new vhosts, and loading definitions at each start.
  *
  * @param vhosts the vhosts to create; the first is the default vhost
  * @param permissions the configure, write and read patterns
@@ -94,10 +93,8 @@ public record BootstrapSettings(
     }
 
     /**
-     * Builds the command that forms the cluster on its first start.
-     *
-     * @param startup the definitions to load at startup, or null. If they contain users, the default user is
-     *     not created. If they contain vhosts, only the default vhosts among those are created
+     * Builds the command that forms the cluster. If the startup definitions have users, the default user is not
+     * created. If they have vhosts, only the default vhosts among those are created.
      */
     public ClusterCommand.Form formCommand(@Nullable StartupDefinitions startup, Randomness randomness) {
         Set<String> defined = startup == null ? Set.of() : startup.vhostNames();

@@ -37,11 +37,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the settings of the broker's components from the node's configuration.
- *
- * @param roster the node's roster at the time the broker starts
- * @param version the Leveret version
- * @param tls the TLS material; null without TLS, or if no connections are needed yet
+ * Derives the settings of the broker's components from the node's configuration and its roster at startup. {@code tls}
+ * is null without TLS, or if no connections are needed yet.
  */
 public record ComponentSettings(
         NodeConfig config,
@@ -50,11 +47,7 @@ public record ComponentSettings(
         @Nullable TlsMaterial tls) {
     private static final int CLUSTER_NAME_BYTES = 12;
 
-    /**
-     * Returns the settings for the cluster that a data directory belongs to.
-     *
-     * @throws IOException if the stored roster is corrupt
-     */
+    /** Returns the settings for a data directory's cluster. Throws {@link IOException} if its roster is corrupt. */
     public static ComponentSettings of(NodeConfig config, Path dataDir, String version, @Nullable TlsMaterial tls)
             throws IOException {
         // Checked here because everything that opens the data directory calls this method first.
@@ -78,7 +71,6 @@ public record ComponentSettings(
                 (roster, dataDir) -> new ComponentSettings(config, roster, "", null).metadata(dataDir));
     }
 
-    /** @param handshakePool runs TLS handshakes */
     public AmqpServerConfig amqp(NodeIdentity identity, WorkerPool handshakePool) {
         TlsSettings settings = config.tls();
         return new AmqpServerConfig(
@@ -97,12 +89,7 @@ public record ComponentSettings(
                 config.amqp().proxies());
     }
 
-    /**
-     * Returns the STOMP and Web STOMP protocols, if enabled.
-     *
-     * @param handshakePool runs TLS handshakes
-     * @param tlsLoader loads the Web STOMP certificate and watches it for changes
-     */
+    /** Returns the enabled STOMP protocols. {@code tlsLoader} loads and watches the Web STOMP certificate. */
     public List<ClientProtocol> stomp(WorkerPool handshakePool, Function<TlsFiles, TlsMaterial> tlsLoader) {
         StompSettings settings = config.stomp();
         StompConfig common = new StompConfig(
@@ -143,7 +130,7 @@ public record ComponentSettings(
         return protocols;
     }
 
-    /** @param dataDir the data directory, which differs from the configured one if the node has a standby */
+    /** @param dataDir differs from the configured data directory if the node has a standby */
     public MetadataSettings metadata(Path dataDir) {
         MetadataSettings defaults = MetadataSettings.of(
                 config.nodeName(),
@@ -167,10 +154,7 @@ public record ComponentSettings(
                 isClusterTls() ? tls : null);
     }
 
-    /**
-     * Switches the stored metadata to the current secret, if the operator has declared it changed. The caller must hold
-     * the data directory's lock.
-     */
+    /** Switches the metadata to the current secret, if declared changed. Requires the data directory's lock. */
     public void adoptSecret(Path dataDir) throws IOException {
         if (config.isSecretChanged()) {
             SecretRotation.rotate(metadata(dataDir));
@@ -198,7 +182,6 @@ public record ComponentSettings(
         return config.tls() != null && config.tls().isClusterTls();
     }
 
-    /** @param handshakePool runs TLS handshakes */
     public PeerConfig peers(NodeIdentity identity, WorkerPool handshakePool) {
         return new PeerConfig(
                 config.nodeName(),

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param dnsName a name that resolves to the addresses of all nodes, or null
  * @param minFounders the minimum number of nodes needed to form a new cluster
- * @param contacts the control addresses (host:port) of nodes whose cluster to join; if empty, this node may form a new
- *     cluster
+ * @param contacts the control host:port of nodes whose cluster to join; if empty, this node may form a new one
  */
 public record DiscoverySettings(@Nullable String dnsName, int minFounders, List<String> contacts) {
     private static final String DNS = "LEVERET_DISCOVERY_DNS";

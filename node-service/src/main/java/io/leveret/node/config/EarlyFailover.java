@@ -5,8 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Timeouts after which the cluster stops waiting for an unresponsive node that is not yet recorded as down. Zero
- * disables a timeout.
+ * How long the cluster waits for an unresponsive node that is not yet recorded as down. Zero disables a timeout.
  *
  * @param mirrorLag how far an unresponsive mirror may fall behind the other replicas
  * @param leaderSilence how long a node may be unresponsive before synchronised mirrors take over its queues

@@ -19,10 +19,7 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Typed access to environment variables. A blank value counts as unset. Each method throws a {@link ConfigException} if
- * the value is malformed or out of range.
- */
+/** Typed access to environment variables. Blank values count as unset; invalid ones throw {@link ConfigException}. */
 public record EnvironmentSettings(Map<String, String> environment) {
 
     private static final int MAX_SECONDS = 3_600;
@@ -72,10 +69,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
                         .toList();
     }
 
-    /**
-     * Parses a comma-separated list of ports or address:port pairs; {@code none} is the empty list. A bare port binds
-     * to {@code LEVERET_BIND}.
-     */
+    /** Parses a list of ports or address:port pairs, or {@code none}. A bare port binds to {@code LEVERET_BIND}. */
     List<InetSocketAddress> listeners(String name, int fallback) {
         List<InetSocketAddress> listeners = new ArrayList<>();
         for (String entry : list(name, String.valueOf(fallback))) {
@@ -154,7 +148,7 @@ public record EnvironmentSettings(Map<String, String> environment) {
         }
     }
 
-    /** @param name the name of the setting, for error messages */
+    /** @param name the setting's name, for error messages */
     static int port(String name, String text) {
         return parse(name, () -> Values.port(text));
     }

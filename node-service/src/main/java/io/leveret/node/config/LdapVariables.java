@@ -142,10 +142,7 @@ final class LdapVariables {
                         "LEVERET_LDAP_DN_LOOKUP_BIND_PASSWORD"));
     }
 
-    /**
-     * Reads a bind identity; null for {@code as_user}. As in RabbitMQ, an explicit mode takes precedence over a DN and
-     * password.
-     */
+    /** Reads a bind identity, or null for {@code as_user}. As in RabbitMQ, a mode overrides a DN and password. */
     private @Nullable Identity bindIdentity(String key, String modeVar, String dnVar, String passwordVar) {
         if (env.optional(modeVar) != null) {
             return oneOf(modeVar, "as_user", "anon").equals("anon") ? Identity.ANONYMOUS : null;

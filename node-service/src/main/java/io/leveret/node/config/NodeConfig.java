@@ -29,10 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param clusterInterface the resolved private address that link, Hazelcast, Raft and the control API listen on
  * @param consumerTimeout how long a delivery may stay unsettled before its channel is closed; zero disables this
  * @param netTickTime how long a node may be unresponsive before it is considered down
- * @param auth the authentication backend chain
  * @param shovels the static shovels
- * @param tls the TLS settings, or null if TLS is not configured
- * @param standby the standby settings, or null if no standby process shares this node's data
+ * @param tls null if TLS is not configured
+ * @param standby null if no standby process shares this node's data
  * @param redactedVariables the environment variables these settings were read from, without secrets
  */
 public record NodeConfig(
@@ -79,11 +78,7 @@ public record NodeConfig(
                 .orElseThrow(() -> new IllegalStateException("checked when the settings were read"));
     }
 
-    /**
-     * Reads the settings. Blocks for a few seconds if this machine's host name cannot be resolved yet.
-     *
-     * @throws ConfigException if a setting is missing or invalid
-     */
+    /** Reads the settings, or throws {@link ConfigException}. May block for seconds to resolve the host name. */
     public static NodeConfig fromEnvironment(Map<String, String> environment) {
         EnvironmentSettings env = new EnvironmentSettings(environment);
         NodeName name = new NodeName(env.string("LEVERET_NODE_NAME", "rabbit1@localhost"));
@@ -169,10 +164,7 @@ public record NodeConfig(
         return new StandbySettings(lease, margin, self.control());
     }
 
-    /**
-     * @param isSingle whether this is a single node, whose host name may then resolve to several local addresses,
-     *     as in a container on two networks
-     */
+    /** A single node's host name may resolve to several local addresses, as in a container on two networks. */
     private static String clusterInterface(EnvironmentSettings env, boolean isSingle) {
         String name = "LEVERET_CLUSTER_INTERFACE";
         String address = isSingle ? env.firstLocalAddress(name, "127.0.0.1") : env.localAddress(name, "127.0.0.1");

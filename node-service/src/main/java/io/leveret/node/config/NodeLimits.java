@@ -42,10 +42,7 @@ public record NodeLimits(
     /** Keeps a stop, including the leader handover, within the one minute that most supervisors allow. */
     private static final int DEFAULT_STOP_SYNC_SECONDS = 20;
 
-    /**
-     * @param heapBytes maximum heap size
-     * @throws ConfigException if a setting is invalid
-     */
+    /** Reads the limits for the given maximum heap size. Throws {@link ConfigException} if a setting is invalid. */
     static NodeLimits of(Map<String, String> environment, long heapBytes) {
         EnvironmentSettings env = new EnvironmentSettings(environment);
         ServerLimits defaults = ServerLimits.defaults(heapBytes);

@@ -21,10 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the settings of the OAuth 2 backend. A resource server inherits the top-level value of each setting that it
- * does not override.
- */
+/** Reads the OAuth 2 backend's settings. A resource server inherits the top-level values that it does not set. */
 final class OAuthVariables {
     private static final String RESOURCE_SERVER_ID = "LEVERET_OAUTH2_RESOURCE_SERVER_ID";
     private static final String ISSUER = "LEVERET_OAUTH2_ISSUER";

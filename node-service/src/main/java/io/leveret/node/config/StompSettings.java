@@ -21,11 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Settings for STOMP and Web STOMP. A disabled plugin has no listeners.
- *
- * @param plugins the enabled plugins, under their RabbitMQ names
- */
+/** Settings for STOMP and Web STOMP. {@code plugins} lists the enabled ones under their RabbitMQ names. */
 public record StompSettings(
         List<String> plugins,
         StompConfig.@Nullable Passcode defaultLogin,

@@ -9,9 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An Erlang map or property list parsed from a setting. Its methods throw {@link ConfigException} with messages that
- * never include a value.
- *
- * @param settingName the name of the setting, for error messages
+ * name the setting but never include a value.
  */
 record TermMap(String settingName, Map<String, ErlangTerm> entries) {
 

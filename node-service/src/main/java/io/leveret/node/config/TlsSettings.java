@@ -47,11 +47,7 @@ public record TlsSettings(
     private static final List<String> DEPENDENT_VARIABLES =
             List.of(PORT, KEY, PASSWORD, CA, VERIFY_PEER, FAIL_IF_NO_PEER_CERT, LOGIN_FROM, CLUSTER, VERSIONS);
 
-    /**
-     * Reads the settings, or returns null if TLS is not configured.
-     *
-     * @throws ConfigException if the settings contradict each other
-     */
+    /** Returns null if TLS is not configured. Throws {@link ConfigException} if the settings contradict each other. */
     static @Nullable TlsSettings read(EnvironmentSettings env) {
         if (env.flag(REQUIRE) && !env.flag(CLUSTER)) {
             throw new ConfigException(REQUIRE + "=true needs " + CLUSTER + "=true");
@@ -98,10 +94,7 @@ public record TlsSettings(
         return env.optional(CERTIFICATE) != null || env.optional(KEYSTORE) != null;
     }
 
-    /**
-     * Rejects host names with an underscore if cluster TLS is enabled. Java matches no certificate against such a name,
-     * so the nodes could never connect.
-     */
+    /** With cluster TLS, rejects host names with an underscore, because Java matches no certificate against them. */
     static void checkHosts(EnvironmentSettings env, List<MemberAddress> members) {
         for (MemberAddress address : members) {
             if (address.host().contains("_") && env.flag(CLUSTER)) {

@@ -10,9 +10,7 @@ final class WebTls {
 
     /**
      * Creates client TLS settings that verify servers by default. Loads the files eagerly, so that a wrong path fails
-     * at startup rather than at the first login.
-     *
-     * @param settingName the name of the setting, for error messages
+     * at startup rather than at the first login. Errors name the given setting.
      */
     static ClientTls load(String settingName, Map<String, String> options) {
         try {

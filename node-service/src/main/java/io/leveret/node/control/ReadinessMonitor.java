@@ -19,9 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines, for the readiness probe, whether this node's links allow it to serve clients. While a link is broken, it
- * polls the other nodes on its own thread and applies the {@link ReadinessRule}. Otherwise it sends no requests.
- * Thread-safe.
+ * Determines, for the readiness probe, whether this node's links allow it to serve clients. Only while a link is broken
+ * does it poll the other nodes, on its own thread, and apply the {@link ReadinessRule}. Thread-safe.
  */
 public final class ReadinessMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);

@@ -1,4 +1,4 @@
-/** The node's HTTP API for the admin and the command line. {@link io.leveret.node.control.ControlApi} lists its resources. */
+/** The node's HTTP API for the admin and the CLI. {@link io.leveret.node.control.ControlApi} lists its resources. */
 @NullMarked
 package io.leveret.node.control;
 

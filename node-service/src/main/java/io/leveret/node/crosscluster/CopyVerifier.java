@@ -32,7 +32,6 @@ final class CopyVerifier {
 
     /** Blocking access to the two clusters. */
     interface Clusters {
-        /** The number of queues in the passive cluster. */
         int queueCount();
 
         /** Returns the next page of queue names from both clusters, in sorted order. */

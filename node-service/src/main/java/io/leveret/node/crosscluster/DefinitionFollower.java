@@ -26,9 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
- * Other removals wait until {@link VhostReplicator} reports that all earlier messages have arrived. Blocking, and not
- * thread-safe.
+ * Replicates the active vhost's definitions. Additions and revoked permissions apply immediately. Other removals wait
+ * until {@link VhostReplicator} reports that all earlier messages have arrived. Blocking; not thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -51,9 +50,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     /** Pending removals of definitions that the active vhost no longer has. */
     private List<DefinitionChange> removals = List.of();
 
-    /**
-     * The encoded removals that were pending in the round at {@link #removalBatchMillis}. They are applied together.
-     */
+    /** The encoded removals that were pending at {@link #removalBatchMillis}. They are applied together. */
     private final Set<ByteBuffer> removalBatch = new HashSet<>();
 
     private long removalBatchMillis;

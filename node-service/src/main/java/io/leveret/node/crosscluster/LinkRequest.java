@@ -18,36 +18,25 @@ sealed interface LinkRequest {
     record Attach() implements LinkRequest {}
 
     /**
-     * The request for one replication round.
-     *
-     * @param digest digest of the requester's definitions; the current ones are sent if they differ
-     * @param acceptsMessages whether pulls may return messages
+     * One replication round. The response includes the definitions if {@code digest} differs from theirs. Pulls return
+     * messages only if {@code acceptsMessages} is set.
      */
     record Poll(long digest, boolean acceptsMessages, List<QueueCopyRequest.Addressed> requests)
             implements LinkRequest {}
 
     /**
-     * A poll whose response includes {@link LinkResponse.Changes}. Requires a {@link VhostSiteInfo} with a history.
-     *
-     * @param sinceIndex the active cluster's metadata index up to which the requester has received queue tombstones
+     * A poll whose response includes {@link LinkResponse.Changes}. Requires a {@link VhostSiteInfo} with a history. The
+     * requester has the queue tombstones up to {@code sinceIndex} of the active cluster's metadata.
      */
     record PollChanges(Poll poll, long sinceIndex) implements LinkRequest {}
 
     /** An {@link Attach} that also records a mark in the history. Requires a {@link VhostSiteInfo} with a history. */
     record Mark(String follower) implements LinkRequest {}
 
-    /**
-     * Starts a switchover.
-     *
-     * @param returnUris the requester's URIs, or empty to use those that the active cluster has stored
-     */
+    /** Starts a switchover. If the requester's URIs are empty, the active cluster uses those that it has stored. */
     record Yield(List<String> returnUris) implements LinkRequest {}
 
-    /**
-     * Makes the yielding vhost passive.
-     *
-     * @param epochBase the requester's epoch base, which identifies it as the successor
-     */
+    /** Makes the yielding vhost passive. The requester's {@code epochBase} identifies it as the successor. */
     record HandOver(long revision, long epochBase) implements LinkRequest {}
 
     /** Cancels a switchover. */

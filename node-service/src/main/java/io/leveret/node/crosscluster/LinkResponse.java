@@ -13,11 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The response to a {@link LinkRequest}.
- *
- * @param definitions the vhost's definitions; null unless the poll's digest differed and no patch is available
- */
+/** The response to a {@link LinkRequest}. It has definitions only if the digest differed and there is no patch. */
 record LinkResponse(
         VhostSiteInfo site,
         @Nullable DefinitionsSnapshot definitions,
@@ -27,12 +23,7 @@ record LinkResponse(
         this(site, definitions, responses, Changes.UNKNOWN);
     }
 
-    /**
-     * The changes since the last poll.
-     *
-     * @param patch transforms the requester's definitions into the current ones
-     * @param tombstones the queue tombstones, or null if they are unknown
-     */
+    /** The changes since the last poll: a patch for the requester's definitions, and the tombstones if known. */
     record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
         static final Changes UNKNOWN = new Changes(null, null);
 

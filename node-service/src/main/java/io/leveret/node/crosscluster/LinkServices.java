@@ -16,11 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The node services that replication links depend on.
- *
- * @param alarm supplies the reason why publishers are blocked, or null if they are not
- */
+/** The node services that replication links use. {@code alarm} supplies why publishers are blocked, or null. */
 public record LinkServices(
         MetadataStore store,
         LeaderDispatcher leaders,

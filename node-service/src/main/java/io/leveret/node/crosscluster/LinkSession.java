@@ -101,8 +101,7 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                         ? current
                         : current.with(remoteSite.pair()).with(current.history().withoutMark());
         if (remoteSite.epochBase() != current.progress().activeBase()) {
-            // The active cluster may have lost queues in a forced start, so data that exists only locally must be set
-            // aside.
+            // The active cluster may have lost queues in a forced start, so local-only data must be set aside.
             next = next.with(remoteSite.copiedUntil(0)).with(next.history().withCheckedIndex(0));
         }
         long base = EpochRanges.requiredPassiveBase(

@@ -11,10 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a replication link after its last round. Deterministic.
- *
- * @param untilMillis see {@link CopyProgress#syncedUntilMillis}
- * @param roundEndMillis the end time of the round; 0 before the first
+ * The status of a replication link after its last round, which ended at {@code roundEndMillis} (0 before the first).
+ * For {@code untilMillis}, see {@link CopyProgress#syncedUntilMillis}. Deterministic.
  */
 record LinkStatus(
         long untilMillis,

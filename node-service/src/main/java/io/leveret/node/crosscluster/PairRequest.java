@@ -21,12 +21,7 @@ sealed interface PairRequest {
     int MAX_QUEUES = 1000;
     int MAX_ID_RANGES = 8192;
 
-    /**
-     * Reports the sender's status.
-     *
-     * @param clusterId the sender's cluster id
-     * @param state the state of the sender's link; empty if the sender is active
-     */
+    /** Reports the sender's status. {@code state} is that of its link, or empty if the sender is active. */
     record Report(
             String clusterId,
             String name,

@@ -58,7 +58,7 @@ final class QueueComparison {
     final String name;
     private MessageId lastComparedId = MessageId.ZERO;
 
-    /** {@link MessageId#LAST} before the first page. */
+    /** The last id to compare; {@link MessageId#LAST} until the first page is read. */
     private MessageId endId = MessageId.LAST;
 
     private long compared;

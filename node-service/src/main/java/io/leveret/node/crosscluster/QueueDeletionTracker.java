@@ -49,10 +49,8 @@ final class QueueDeletionTracker {
     }
 
     /**
-     * Records the queue deletions and losses that a poll returned.
-     *
-     * @param tombstones the tombstones since {@link #receivedIndex}, or null if they are unknown
-     * @param queues the queues of the passive vhost
+     * Records the deletions and losses that a poll returned for the passive vhost's {@code queues}. The tombstones are
+     * those since {@link #receivedIndex}, or null if unknown.
      */
     void recordTombstones(@Nullable List<QueueTombstones.Tombstone> tombstones, long index, Set<String> queues) {
         if (tombstones == null || receivedIndex == 0) {
@@ -102,11 +100,7 @@ final class QueueDeletionTracker {
         return epoch == null ? MessageId.ZERO : new MessageId(epoch + 1, 0);
     }
 
-    /**
-     * Called at the end of a round.
-     *
-     * @param untilMillis the time up to which the copy is complete
-     */
+    /** Called at the end of a round. The copy is complete up to {@code untilMillis}. */
     void onRoundCompleted(long roundStartMillis, long untilMillis) {
         if (pendingMillis == 0 && queuesInDoubt.isEmpty()) {
             pendingIndex = receivedIndex;

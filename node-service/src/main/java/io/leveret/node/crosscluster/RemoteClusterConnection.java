@@ -63,11 +63,7 @@ final class RemoteClusterConnection implements ActiveClusterClient, AutoCloseabl
                 .toList();
     }
 
-    /**
-     * Connects to the first node that accepts the connection.
-     *
-     * @param startIndex the index of the URI to start with, so that a retry can try another node
-     */
+    /** Connects to the first node that accepts. Starts at {@code startIndex}, so that a retry can try another. */
     static RemoteClusterConnection connect(List<String> uris, VhostName vhost, int startIndex, NodeClock clock)
             throws LinkException {
         List<BrokerAddress> addresses = parseAddresses(uris, vhost);

@@ -6,10 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The latest status that one node has received from a remote cluster. Deterministic.
- *
- * @param cluster the remote cluster's id; empty if it does not send one
- * @param isActive whether the vhost was active in the remote cluster
+ * The latest status that one node has received from a remote cluster. {@code cluster} is that cluster's id, or empty if
+ * it sends none, and {@code isActive} is the vhost's role there. Deterministic.
  */
 public record RemoteClusterStatus(String vhost, String cluster, boolean isActive, StandbyView.Follower follower) {
     /** A cluster counts as silent after this time, which is three times the longest report interval. */

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/**
- * Holds the latest status received from the remote clusters of each pair, in memory only. Thread-safe. Bound:
- * {@link #MAX_CLUSTERS} reports per vhost.
- */
+/** The latest status of each remote cluster, in memory. Thread-safe. Bound: {@link #MAX_CLUSTERS} per vhost. */
 final class RemoteClusterStatusCache {
     /** Placeholder for a follower of release 1.0.0, which replicates but sends no reports. */
     static final PairRequest.Report UNNAMED_FOLLOWER = new PairRequest.Report(

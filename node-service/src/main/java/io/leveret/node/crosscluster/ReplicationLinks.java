@@ -85,11 +85,7 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
         new VhostRoleChanger(new LocalVhost(services, vhost)).promote(false);
     }
 
-    /**
-     * Starts a switchover. Must be called on the {@link #owner}.
-     *
-     * @param returnUris this cluster's URIs; empty if the remote cluster already has them
-     */
+    /** Starts a switchover, on the {@link #owner}. This cluster's URIs may be empty if the other one has them. */
     public void switchOver(VhostName vhost, List<String> returnUris) throws LinkException {
         if (!returnUris.isEmpty()) {
             RemoteClusterConnection.parseAddresses(returnUris, vhost);

@@ -6,10 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Caches the most recently sent snapshots of a vhost's definitions, so that followers can be sent only a patch.
- * Thread-safe. Bound: {@link #MAX_SNAPSHOTS} snapshots.
- */
+/** Caches a vhost's last {@link #MAX_SNAPSHOTS} snapshots, so that followers need only a patch. Thread-safe. */
 final class SnapshotCache {
     /** Enough for three followers. Additional followers may receive full snapshots. */
     private static final int MAX_SNAPSHOTS = 4;

@@ -10,11 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The difference between two snapshots of a vhost's definitions, which are sorted lists. Deterministic.
- *
- * @param digest the digest of the later snapshot
- */
+/** The difference between two snapshots, which are sorted lists, with the later one's digest. Deterministic. */
 record SnapshotPatch(long digest, List<Step> steps) {
     /** An edit that keeps {@code keepCount} definitions, skips {@code dropCount}, and inserts {@code added}. */
     record Step(int keepCount, int dropCount, List<ByteBuffer> added) {}

@@ -90,7 +90,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
                 : change;
     }
 
-    /** Replaces a parameter's external author with one without permissions. Returns null for other changes. */
+    /** Replaces a parameter's external author with a user who has no permissions. Null for other changes. */
     static @Nullable PutParameter withoutGrant(DefinitionChange change) {
         if (change instanceof PutParameter put) {
             Creator creator = put.parameter().creator();
@@ -149,7 +149,7 @@ record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
         return changes;
     }
 
-    /** Returns the changes that remove the other image's surplus definitions, and permissions of the given users. */
+    /** Returns the changes that remove the other image's surplus. Only the given users' permissions count. */
     List<DefinitionChange> removals(DefinitionsImage target, Set<UserName> users) {
         List<Entry> desired = entries(users::contains);
         Set<ByteBuffer> puts = encode(desired.stream().map(Entry::put));

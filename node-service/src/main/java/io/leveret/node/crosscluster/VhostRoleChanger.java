@@ -20,10 +20,8 @@ final class VhostRoleChanger {
     }
 
     /**
-     * Makes the vhost a passive copy of the cluster at the given URIs.
-     *
-     * @param isForced whether to replace queues and messages that the remote cluster lacks; the messages are set aside
-     * @return the reason why the remote cluster is not reachable yet, or null if it responded
+     * Makes the vhost a passive copy of the cluster at the URIs. Returns why that cluster is not reachable yet, or
+     * null. If forced, replaces the queues and messages that it lacks, and sets those messages aside.
      */
     @Nullable
     String follow(List<String> uris, boolean isForced) throws LinkException {
@@ -122,11 +120,7 @@ final class VhostRoleChanger {
                 .with(keepsProgress ? current.history() : current.history().withoutMark());
     }
 
-    /**
-     * Makes the vhost active. This also cancels the switchover of a yielding vhost.
-     *
-     * @param isSwitchover whether this is the last step of a switchover, rather than an operator's command
-     */
+    /** Makes the vhost active, by command or as a switchover's last step. Cancels a yielding vhost's switchover. */
     void promote(boolean isSwitchover) throws LinkException {
         Optional<LegacyReplicationLink> legacy =
                 LegacyReplicationLink.find(local.awaitCurrentImage().definitions(), local.name());

@@ -9,12 +9,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a vhost, as one cluster reports it to the other. Deterministic.
- *
- * @param storeId the store id of the responding node, which lets a cluster detect that it has connected to itself
- * @param metadataIndex the responding cluster's metadata index
- * @param activeEpochBase for a passive vhost, the epoch base of the cluster that it replicates from
- * @param history null if the responding node runs release 1.0.0
+ * The state of a vhost, as one cluster reports it to the other. The responding node's {@code storeId} lets a cluster
+ * detect a connection to itself. For a passive vhost, {@code activeEpochBase} is that of the cluster it replicates
+ * from. {@code history} is null if the node runs release 1.0.0. Deterministic.
  */
 record VhostSiteInfo(
         UUID storeId,

@@ -24,7 +24,7 @@ final class AppendBuffer {
     private final int maxPooledChunks;
     private final ReentrantLock lock = new ReentrantLock();
     private final ArrayDeque<Chunk> pool = new ArrayDeque<>();
-    /** The number of pooled chunks allocated so far. */
+    /** Number of pooled chunks allocated so far. */
     private int pooledCount;
 
     private final ArrayDeque<Chunk> fullChunks = new ArrayDeque<>();

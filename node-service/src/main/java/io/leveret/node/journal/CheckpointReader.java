@@ -2,10 +2,7 @@ package io.leveret.node.journal;
 
 import java.nio.ByteBuffer;
 
-/**
- * Reads the bytes written by a {@link CheckpointWriter}, in bounded chunks whose boundaries may differ from the
- * writer's.
- */
+/** Reads what a {@link CheckpointWriter} wrote, in bounded chunks that may differ from the writer's. */
 public interface CheckpointReader {
     /** Returns the number of unread bytes. */
     long remaining();

@@ -9,10 +9,6 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface CheckpointWriter {
-    /**
-     * Writes the state in chunks. The journal calls this again after a disk-full error.
-     *
-     * @param sink consumes the remaining bytes of each chunk before it returns
-     */
+    /** Writes the state in chunks, each fully consumed by the sink. Called again after a disk-full error. */
     void write(Consumer<ByteBuffer> sink);
 }

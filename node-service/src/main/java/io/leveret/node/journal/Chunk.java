@@ -14,7 +14,6 @@ final class Chunk {
     long previousEnd;
 
     boolean isSealed;
-    /** The number of bytes used. */
     int usedBytes;
 
     int maxUsedBytes;

@@ -5,10 +5,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Retains corrupt journal files for inspection instead of reusing or deleting them. Bound: {@link #MAX_RETAINED_FILES}
- * files; the oldest are deleted.
- */
+/** Retains the newest {@link #MAX_RETAINED_FILES} corrupt journal files for inspection, instead of reusing them. */
 final class CorruptFiles {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptFiles.class);
     private static final String PREFIX = "damaged-";

@@ -7,10 +7,7 @@ import java.util.Locale;
 final class DiskFullErrors {
     private DiskFullErrors() {}
 
-    /**
-     * Matches the operating system's message, because the JDK has no exception type for a full disk. bin/run-node sets
-     * the locale to English.
-     */
+    /** Matches the OS message, as the JDK has no exception type for this. bin/run-node sets an English locale. */
     static boolean isDiskFull(IOException e) {
         String message = e.getMessage();
         if (message == null) {

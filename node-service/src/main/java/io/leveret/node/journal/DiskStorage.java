@@ -26,10 +26,7 @@ import org.slf4j.LoggerFactory;
 final class DiskStorage implements FileStorage {
     private static final Logger LOG = LoggerFactory.getLogger(DiskStorage.class);
 
-    /**
-     * The JDK copies heap buffers into direct memory of the same size and keeps that memory, so large writes are
-     * sliced.
-     */
+    /** Large writes are sliced, because the JDK copies a heap buffer into direct memory that it then keeps. */
     private static final int SLICE_BYTES = 1 << 20;
 
     private final Path directory;

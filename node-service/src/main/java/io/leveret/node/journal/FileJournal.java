@@ -109,8 +109,7 @@ public final class FileJournal implements Journal {
 
     /**
      * Opens a journal in a directory that another process takes over when the lease expires. The directory must be
-     * empty or populated by {@link JournalHandover}. The writer thread starts renewing the lease as soon as recovery
-     * completes.
+     * empty or populated by {@link JournalHandover}. The writer thread renews the lease once recovery completes.
      */
     public static FileJournal openLeased(
             Path dir,

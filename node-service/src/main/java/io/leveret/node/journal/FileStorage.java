@@ -13,10 +13,7 @@ interface FileStorage extends AutoCloseable {
 
     List<String> list() throws IOException;
 
-    /**
-     * @throws FsyncFailedException on any failure, even a full disk, because it is then unknown which entries are
-     *     durable
-     */
+    /** @throws FsyncFailedException on any failure, even a full disk, because durability is then unknown */
     void syncDirectory() throws FsyncFailedException;
 
     @Override

@@ -45,10 +45,8 @@ final class FileWindow {
     }
 
     /**
-     * Returns the payload of the record at a position, or null if there is no intact record. The payload is valid until
-     * the next call. The accessors below return the record's header fields.
-     *
-     * @param readAhead number of bytes to read if the record is not already buffered
+     * Returns the payload of the record at a position, valid until the next call, or null if it is not intact. Reads
+     * ahead unless the record is already buffered. The accessors below return the record's header fields.
      */
     @Nullable
     ByteBuffer readRecord(LogFile source, long position, int readAhead) throws IOException {
@@ -106,10 +104,7 @@ final class FileWindow {
         return RecordFraming.aligned(RecordFraming.length(buffer, recordStart));
     }
 
-    /**
-     * Reads the record header at an offset and returns whether it is intact, regardless of the payload. If it is, the
-     * accessors above return its fields.
-     */
+    /** Whether the record header at an offset is intact. If so, the accessors above return its fields. */
     boolean verifyHeader(LogFile source, long base, long offset, long end) throws IOException {
         return load(source, offset, RecordFraming.HEADER_BYTES, BYTES) && verifyHeader(base + offset, end - offset);
     }

@@ -2,9 +2,7 @@ package io.leveret.node.journal;
 
 import java.io.IOException;
 
-/**
- * Thrown when an fsync fails. The disk's content is then unknown and a retry may falsely succeed, so the node stops.
- */
+/** Thrown when an fsync fails. The node stops, as the disk's content is unknown and a retry may falsely succeed. */
 final class FsyncFailedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -39,10 +39,7 @@ public interface Journal extends AutoCloseable {
      */
     RecoveryReport recover(RecoveryVisitor visitor);
 
-    /**
-     * Sets the handler for reclaim requests. Called once, before the first append. It is not a constructor argument
-     * because the handler depends on the journal.
-     */
+    /** Sets the reclaim handler once, before the first append. A setter, as the handler depends on the journal. */
     void setReclaimHandler(ReclaimHandler handler);
 
     /**
@@ -80,9 +77,8 @@ public interface Journal extends AutoCloseable {
     void addCongestionClearedListener(Runnable listener);
 
     /**
-     * Reads records, including those not yet written. The callback runs on the journal's reader thread: once per
-     * position in the given order, then {@link ReadCallback#onFinished}. Ascending positions need the fewest disk
-     * reads.
+     * Reads records, including unwritten ones. The callback runs on the reader thread: once per position in the given
+     * order, then {@link ReadCallback#onFinished}. Ascending positions need the fewest disk reads.
      */
     void read(long stream, long[] positions, ReadCallback callback);
 

@@ -90,7 +90,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         manifest = new Manifest(storage, window);
     }
 
-    /** Recovers the segments and then the log, and starts a new log file. */
+    /** Sequence number of the newest log file when the last spare was created, which is also in the spare's name. */
     RecoveryReport recover(RecoveryVisitor visitor) throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
         try {
@@ -132,10 +132,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         reclaimHandler = handler;
     }
 
-    /**
-     * Runs one step. Returns how long to wait before the next one, in nanoseconds; {@link #wakeUp} ends the wait. A
-     * step that throws is retried.
-     */
+    /** Runs one step, which is retried if it throws. Returns the nanoseconds to wait, unless woken up earlier. */
     long step() throws IOException, FsyncFailedException {
         window.releaseLargeBuffer();
         applyDrops();
@@ -198,8 +195,7 @@ final class JournalCompaction implements ReclaimJob.Context {
             LogFile anyFile = log.files().firstEntry().getValue().file;
             return ReclaimJob.ofCheckpoints(anyFile, handler, this, segments, manifest, window);
         }
-        // Alternate between log files and segments, so that a log that is always above its limit cannot starve sparse
-        // segments.
+        // Alternate between log files and segments, so that a log that stays above its limit cannot starve segments.
         Segment sparse = segments.sparsest();
         if (sparse != null && (preferSegment || !isLogDue())) {
             preferSegment = false;

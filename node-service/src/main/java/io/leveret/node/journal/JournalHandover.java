@@ -23,9 +23,7 @@ public final class JournalHandover {
 
     /**
      * Populates an empty directory. The contents are durable on return, and the names after an fsync of the directory.
-     *
-     * @throws IOException on failure, including if the previous owner has removed a file meanwhile; the caller should
-     *     then start over
+     * On failure, as when the previous owner has removed a file meanwhile, the caller should start over.
      */
     public static void link(Path from, Path to) throws IOException {
         for (Path path : files(from)) {

@@ -16,7 +16,6 @@ import org.slf4j.LoggerFactory;
 final class JournalReader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
 
-    /** Finds the file that contains a position. */
     @FunctionalInterface
     interface FileLocator {
         @Nullable

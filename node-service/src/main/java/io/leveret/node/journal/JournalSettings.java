@@ -74,10 +74,7 @@ public record JournalSettings(
 
     /**
      * Returns a node's defaults: 8 log files of 64 MiB, or fewer on a small disk. Reclaiming a file needs free space,
-     * so the log must not fill the disk.
-     *
-     * @param diskBytes the size of the disk
-     * @param heapBytes the size of the heap, where large records are buffered
+     * so the log must not fill the disk. The buffer is sized from the heap.
      */
     public static JournalSettings standard(long diskBytes, long heapBytes) {
         int bufferBytes = (int) HeapBudget.JOURNAL.bytesFor(heapBytes);

@@ -1,10 +1,6 @@
 package io.leveret.node.journal;
 
-/**
- * The journal's counters since startup, and its current sizes.
- *
- * @param copiedBytes bytes copied to segments, from the log or from sparse segments
- */
+/** The journal's counters since startup, and its current sizes. {@code copiedBytes} counts all copies to segments. */
 public record JournalStatistics(
         long appendedRecords,
         long groups,

@@ -10,7 +10,6 @@ interface LogFile {
     /** Reads from the offset until the buffer is full or the file ends. Returns the number of bytes. */
     int read(ByteBuffer target, long offset) throws IOException;
 
-    /** Writes the remaining bytes of the buffer. */
     void write(ByteBuffer source, long offset) throws IOException;
 
     /** Runs fdatasync. After a failure the content of the disk is unknown. */

@@ -69,11 +69,7 @@ final class LogRecovery {
         this.streams = streams;
     }
 
-    /**
-     * Finds the log files. Must be called before {@link #read()}.
-     *
-     * @param reclaimedThrough files up to this sequence number are no longer needed
-     */
+    /** Finds the log files that follow the last reclaimed one. Must be called before {@link #read()}. */
     void findFiles(long reclaimedThrough) throws IOException {
         TreeMap<Long, ScannedFile> newestFirst = new TreeMap<>(Collections.reverseOrder());
         for (String name : storage.list()) {
@@ -94,15 +90,11 @@ final class LogRecovery {
         end = Positions.inLog(reclaimedThrough, LogFileHeader.BYTES);
     }
 
-    /**
-     * Whether files are missing after the last reclaimed one. They may have been reclaimed in a manifest batch that was
-     * lost.
-     */
+    /** Whether files are missing after the last reclaimed one, as when the manifest has lost its last batch. */
     boolean isBeginningMissing() {
         return isBeginningMissing;
     }
 
-    /** Replays the records of all files. */
     void read() throws IOException {
         for (ScannedFile scanned : chain) {
             if (isTruncated) {
@@ -240,8 +232,8 @@ final class LogRecovery {
     }
 
     /**
-     * Skips an unreadable record, and returns the offset of the next one. Returns -1 if there is none and the file's
-     * end is unknown, because the next file's header is corrupt.
+     * Skips an unreadable record, and returns the offset at which to continue. Returns -1 if no record follows and the
+     * file's end is unknown, because the next file's header is corrupt.
      */
     private int skipCorruptRecord(ScannedFile scanned, int offset, StreamTable table) throws IOException {
         boolean holdsDurableEnd = Positions.fileNumber(durable) == scanned.sequence;

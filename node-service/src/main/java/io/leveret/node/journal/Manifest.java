@@ -52,14 +52,11 @@ final class Manifest {
     private boolean isCommitAdded;
     /** Whether part of the manifest was unreadable. It is rewritten once all streams have a new checkpoint. */
     private boolean isCorrupt;
-    /**
-     * During recovery, the offset of the first unreadable range that may hold more than checkpoint state; 0 if none.
-     */
+    /** During recovery, the offset of the first unreadable range that may hold more than checkpoint state, or 0. */
     private long firstUnreadableOffset;
     /** The streams whose last checkpoint is lost. */
     private final Set<Long> lostCheckpoints = new TreeSet<>();
 
-    /** @param window the read window of the thread that uses the manifest */
     Manifest(FileStorage storage, FileWindow window) {
         this.storage = storage;
         this.window = window;
@@ -226,8 +223,7 @@ final class Manifest {
     }
 
     private void rewrite(LogFile old) throws IOException, FsyncFailedException {
-        // Advance the number only once the file is complete, so that a retry, as after a full disk, reuses the same
-        // file.
+        // Advance the number only when the file is complete, so that a retry, as after a full disk, reuses the file.
         long next = number + 1;
         FileAppender target = createTemporary(next);
         Map<Long, Checkpoint> rewritten = new HashMap<>();
@@ -255,8 +251,7 @@ final class Manifest {
         target.force();
         target.file().renameTo(name(next));
         number = next;
-        // A failure here stops the node. It must not continue in the old file, because a restart would not read that
-        // file.
+        // A failure here stops the node. It must not continue in the old file, which a restart would not read.
         storage.syncDirectory();
         appender = target;
         rewritten.forEach(this::replace);
@@ -289,7 +284,6 @@ final class Manifest {
         return String.format(PREFIX + "%016x", number);
     }
 
-    /** Whether this is the name of a complete manifest. */
     static boolean isManifest(String name) {
         return name.startsWith(PREFIX) && !isTemporary(name);
     }

@@ -58,7 +58,7 @@ final class ManifestCheckpointReader implements CheckpointReader {
         return remaining;
     }
 
-    /** @throws UncheckedIOException if a record has become unreadable since {@link #verify} verified it */
+    /** @throws UncheckedIOException if a record has become unreadable since {@link #verify} */
     @Override
     public ByteBuffer next() {
         try {

@@ -4,12 +4,7 @@ import java.nio.ByteBuffer;
 
 /** Receives the records of one read, on the journal's reader thread. */
 public interface ReadCallback {
-    /**
-     * Called for each record that was read.
-     *
-     * @param index the index of its position in the request
-     * @param payload valid only during the call
-     */
+    /** Called for each record read, with its index in the request. The payload is valid only during the call. */
     void onRecord(int index, int type, ByteBuffer payload);
 
     /** Called if the record at a position cannot be read, because it is corrupt or belongs to another stream. */

@@ -10,11 +10,9 @@ public interface ReclaimHandler {
 
     /**
      * Called after records have been copied. The owner must switch to the new positions, and discard those of messages
-     * that were settled in the meantime. A new position of {@link Journal#NO_POSITION} means that the record is
-     * corrupt.
+     * that were settled in the meantime. The two arrays correspond, and the old positions are ascending. A new position
+     * of {@link Journal#NO_POSITION} means that the record is corrupt.
      *
-     * @param oldPositions the old positions, ascending
-     * @param newPositions the corresponding new positions
      * @param onDone must be called once the owner no longer reads from the old positions; the journal then waits for
      *     pending reads, and reuses the file
      */

@@ -313,7 +313,6 @@ final class ReclaimJob {
         return context.durable() >= required;
     }
 
-    /** Adds the drops to the manifest's batch. */
     void addDrops() throws IOException, FsyncFailedException {
         for (Map.Entry<Long, Long> drop : context.drops().entrySet()) {
             long stream = drop.getKey();
@@ -401,8 +400,7 @@ final class ReclaimJob {
 
         @Override
         public void dropStream() {
-            // Append the drop now, not on the background thread, because the owner's next record belongs to a new
-            // stream.
+            // Append the drop now, not on the background thread, as the owner's next record belongs to a new stream.
             context.drop(stream);
             submitResponse(new OwnerResponse(stream, () -> new long[0], null, context.endOfLog()));
         }

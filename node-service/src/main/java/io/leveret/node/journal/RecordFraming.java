@@ -108,10 +108,7 @@ final class RecordFraming {
         buffer.putInt(index + CRC_OFFSET, (int) crc.getValue());
     }
 
-    /**
-     * Verifies the header checksum for this position, ignoring the payload. Changes the buffer's position and limit,
-     * but not its content.
-     */
+    /** Verifies only the header checksum. Changes the buffer's position and limit, but not its content. */
     static boolean isHeaderIntact(ByteBuffer buffer, int index, long position) {
         short storedChecksum = buffer.getShort(index + HEADER_CHECKSUM_OFFSET);
         int storedCrc = buffer.getInt(index + CRC_OFFSET);
@@ -121,10 +118,7 @@ final class RecordFraming {
         return storedChecksum == computed;
     }
 
-    /**
-     * Verifies the CRC of a record that passed {@link #isPlausible}. Changes the buffer's position and limit, but not
-     * its content.
-     */
+    /** Verifies the CRC of a record that passed {@link #isPlausible}. Changes only the buffer's position and limit. */
     static boolean isIntact(ByteBuffer buffer, int index, long position) {
         int storedCrc = buffer.getInt(index + CRC_OFFSET);
         buffer.putInt(index + CRC_OFFSET, seed(position));

@@ -7,7 +7,6 @@ package io.leveret.node.journal;
  *     this node is then treated as corrupt, even one with no records in the journal
  * @param records number of records replayed after checkpoints
  * @param storedRecords number of records for which only the index entry was read
- * @param corruptStreams number of streams reported as corrupt
  * @param truncatedBytes size of the torn tail that was truncated; none of its records had been confirmed
  */
 public record RecoveryReport(

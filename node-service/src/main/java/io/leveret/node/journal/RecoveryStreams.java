@@ -72,12 +72,7 @@ final class RecoveryStreams {
         state.startPosition = position;
     }
 
-    /**
-     * Passes a stream's checkpoint to the visitor.
-     *
-     * @param checkpointEnd the checkpoint covers the stream's records below this position
-     * @param minStamp copies in segments with an older stamp belong to an earlier, dropped stream with the same number
-     */
+    /** Passes a stream's checkpoint to the visitor. See {@link State} for the meaning of the bounds. */
     void onCheckpoint(long stream, long checkpointEnd, long minStamp, CheckpointReader content) {
         State state = state(stream);
         state.checkpointEnd = checkpointEnd;

@@ -15,11 +15,10 @@ public interface RecoveryVisitor {
 
     /**
      * Called for a record that precedes the stream's checkpoint. If its message is live in the checkpoint, this gives
-     * the message's position. A later call for the same message replaces the position.
+     * the message's position, which a later call may replace. Returns whether the message is live.
      *
      * @param meta the payload bytes that are repeated in the index
      * @param payloadBytes the size of the whole payload, including {@code meta}
-     * @return whether the message is live
      */
     boolean onStoredRecord(long stream, long position, int type, ByteBuffer meta, int payloadBytes);
 
@@ -31,8 +30,7 @@ public interface RecoveryVisitor {
 
     /**
      * Called before {@link #onCheckpoint} if the stream's last checkpoint is unreadable, so that an older one or none
-     * is used instead. The message of a {@link #onStoredRecord} record may then be live even if the checkpoint lacks
-     * it.
+     * is used. A message passed to {@link #onStoredRecord} may then be live even if the checkpoint lacks it.
      */
     void onCheckpointLost(long stream);
 

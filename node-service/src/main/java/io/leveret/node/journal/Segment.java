@@ -60,11 +60,7 @@ final class Segment {
         return new Manifest.Extent(number, Math.toIntExact(data.end()), Math.toIntExact(index.end()));
     }
 
-    /**
-     * Adds a batch of runs.
-     *
-     * @param recordCount the total number of records in these runs, live or not
-     */
+    /** Adds a batch of runs that hold {@code recordCount} records in total, live or not. */
     void add(Run[] runs, int recordCount) {
         if (runs.length > 0) {
             Batch[] extended = Arrays.copyOf(batches, batches.length + 1);

@@ -108,7 +108,7 @@ final class SegmentStore {
         return segment;
     }
 
-    /** Also checks the index size, because the index of very small records can be larger than the records. */
+    /** Whether the data or the index is full. The index of very small records can be larger than the records. */
     private boolean isFull(Segment segment, int length) {
         boolean isEmpty = segment.data.end() <= LogFileHeader.BYTES + RecordFraming.MARK_BYTES;
         return !isEmpty && Math.max(segment.data.end() + length, segment.index.end()) > segmentBytes;

@@ -8,9 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Replays one stream to its owner as a restart would, while the journal is in use. The background thread runs it either
- * before a reclaim job commits or after the job has finished, so that the owner is notified of every record that moves
- * later.
+ * Replays one stream to its owner as a restart would, while the journal is in use. The background thread runs it before
+ * a reclaim job commits or after it finishes, so that the owner is notified of every later record move.
  */
 final class StreamReplayTask {
     private final long stream;

@@ -27,7 +27,6 @@ public final class V1JournalConverter {
         /** Converts the payload of a log record in place, and returns the record's new type. */
         int convertRecord(long stream, int type, ByteBuffer payload);
 
-        /** Converts the state of a checkpoint in place. */
         void convertCheckpoint(long stream, ByteBuffer state);
     }
 
@@ -45,7 +44,7 @@ public final class V1JournalConverter {
         return Set.copyOf(versions.values()).equals(Set.of(VERSION));
     }
 
-    /** Converts {@code from}, which is only read, into {@code to}, which is durable when this returns. */
+    /** Converts {@code from} into {@code to}, which is durable when this returns. The source is not modified. */
     public void convert(Path from, Path to) throws IOException {
         try (FileStorage source = new DiskStorage(from, 1);
                 FileStorage target = new DiskStorage(to, 1)) {
@@ -93,7 +92,7 @@ public final class V1JournalConverter {
         while (offset >= 0 && offset < size) {
             ByteBuffer payload = window.readRecord(from, base, offset, FileWindow.BYTES);
             if (payload == null) {
-                // A reused log file ends with stale records, among which it is cheapest to search for marks.
+                // A reused log file ends with stale records, so it is cheaper to search for the next mark.
                 offset = isLog
                         ? window.findMark(from, base, offset, size)
                         : window.findNextRecord(from, base, offset, size);

@@ -1,9 +1,6 @@
 package io.leveret.node.journal;
 
-/**
- * One file of the write-ahead log, filled by the writer thread. Once complete it is immutable, and the background
- * thread may reclaim it.
- */
+/** A write-ahead log file, filled by the writer thread. Once complete, it is immutable and can be reclaimed. */
 final class WalFile {
     static final String PREFIX = "log-";
 
@@ -32,10 +29,7 @@ final class WalFile {
         return String.format(PREFIX + "%016x", sequence);
     }
 
-    /**
-     * The name of a spare file that is created while the given sequence is the newest. It differs from
-     * {@link #spareName}, which the log file of that sequence gets when it is recycled.
-     */
+    /** The name of a new spare, given the newest sequence. Distinct from {@link #spareName}, for recycled files. */
     static String freshName(long sequence) {
         return String.format("fresh-%016x", sequence);
     }

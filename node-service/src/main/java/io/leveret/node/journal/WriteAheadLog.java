@@ -126,9 +126,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Writes a mark after the last record, without an fsync, when the log is idle. The next chunk overwrites it with an
-     * identical mark. Without it, recovery could mistake corruption in the last group for a torn tail, and truncate
-     * confirmed records.
+     * Writes a mark after the last record of an idle log, without an fsync. Otherwise recovery could mistake corruption
+     * in the last group for a torn tail, and truncate confirmed records. The next chunk rewrites the same mark.
      */
     void markEnd() {
         WalFile file = current;

@@ -8,21 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
-/**
- * Suppresses the stack traces that libraries log for expected protocol failures, unless the level is debug. Other
- * errors from the same loggers are unaffected. Thread-safe.
- */
+/** Unless the level is debug, suppresses the stack traces that libraries log for expected failures. Thread-safe. */
 final class ExpectedExceptionFilter extends TurboFilter {
     private static final List<ExpectedFailure> EXPECTED_FAILURES = List.of(
             // The Raft leader has reached a node that is starting or stopping, and retries.
             new ExpectedFailure("org.apache.ratis.server", "ServerNotReadyException"),
-            // The Raft leader resent entries while the first attempt was in progress. The resend is refused and
-            // retried.
+            // The Raft leader resent entries during the first attempt. The resend is refused and retried.
             new ExpectedFailure("org.apache.ratis.server", "SegmentedRaftLog: Already running a method"),
             // The caller has timed out, or its node is down.
             new ExpectedFailure("org.apache.ratis.thirdparty", "Stream closed before write could take place"),
-            // The connection to a lost Raft leader closed as a request was starting. It fails like any in-flight
-            // request.
+            // The connection to a lost Raft leader closed as a request started. It fails like any in-flight request.
             new ExpectedFailure("org.apache.ratis.grpc.client", "call was cancelled"),
             // During a partition, Hazelcast refuses requests from members that it has removed. They merge again later.
             new ExpectedFailure("com.hazelcast.internal.cluster.impl.operations", "java.lang.Illegal"),

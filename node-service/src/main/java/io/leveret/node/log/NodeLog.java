@@ -50,9 +50,8 @@ public final class NodeLog {
     private NodeLog() {}
 
     /**
-     * Replaces the whole logging configuration.
+     * Replaces the logging configuration. An empty {@code file} selects standard output.
      *
-     * @param file empty for standard output
      * @throws IllegalArgumentException if the level is unknown, or the file cannot be written
      */
     public static void configure(String level, String file) {

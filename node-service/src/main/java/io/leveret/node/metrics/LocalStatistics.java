@@ -79,7 +79,6 @@ public final class LocalStatistics {
         rates.resetHistory();
     }
 
-    /** The name, limits and alarms of this node. */
     public NodeInfo nodeInfo() {
         return nodeInfo;
     }
@@ -88,11 +87,7 @@ public final class LocalStatistics {
         return reportCache;
     }
 
-    /**
-     * Returns the metric history of one object.
-     *
-     * @param vhost only used for queues and exchanges
-     */
+    /** Returns the metric history of one object. The vhost is only used for queues and exchanges. */
     public MetricHistory history(MetricHistoryView.Kind kind, String vhost, String name, Window window) {
         String objectId = switch (kind) {
             case QUEUE -> QueueReports.metricId(QueueName.of(vhost, name));

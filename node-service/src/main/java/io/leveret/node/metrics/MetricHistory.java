@@ -25,7 +25,7 @@ public final class MetricHistory {
     private final long now;
     private final long stepMillis;
     private final int stepCount;
-    /** Message counters are only recorded once non-zero. This metric shows how long they were 0 before. */
+    /** An always-recorded metric that shows how long a counter was 0, as counters are only stored once non-zero. */
     private final MetricSampleStore.@Nullable Sample baseline;
 
     MetricHistory(MetricSampleStore store, MetricHistoryView.Kind kind, String objectId, Window window) {

@@ -35,7 +35,7 @@ final class MetricSampleStore {
     private final AtomicLong allocatedPoints = new AtomicLong();
     /** Time of the last sweep for expired metrics. Each sweep scans the whole map. */
     private final AtomicLong lastSweep;
-    /** When a metric was last rejected because the store was full, in {@link #toMillis}; -1 if never. */
+    /** When a metric was last rejected because the store was full, in milliseconds since startup; -1 if never. */
     private volatile long lastRejectionMillis = -1;
 
     MetricSampleStore(NodeClock clock) {
@@ -179,11 +179,8 @@ final class MetricSampleStore {
     }
 
     /**
-     * Creates or updates a metric's sample.
-     *
-     * @param factory creates the first sample of a new metric
-     * @param initializer initialises that sample's history, if the store has capacity for the metric
-     * @param updater computes the next sample from the previous one
+     * Updates a metric's sample with {@code updater}, or creates the first one with {@code factory}. If the store has
+     * capacity for a new metric, {@code initializer} then starts its history.
      */
     private Sample upsert(
             String objectId,

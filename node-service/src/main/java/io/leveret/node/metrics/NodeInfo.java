@@ -8,13 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Static information about a node, and suppliers of its live metrics.
- *
- * @param optionalPlugins the optional plugins that are enabled
- * @param isMemoryLow whether the memory alarm is active
- * @param isDiskLow whether the disk alarm is active
- * @param isDiskStalled whether the disk is stalled
- * @param bodyBytes the total size of the message bodies that queues hold in memory
+ * Static information about a node, and suppliers of its live metrics. {@code optionalPlugins} lists the enabled ones,
+ * and {@code bodyBytes} is the total size of the message bodies that queues hold in memory.
  */
 public record NodeInfo(
         String node,

@@ -51,7 +51,6 @@ public record NodeReport(
         return with(ledQueues, queueFaults.isEmpty() ? null : queueFaults, setAside, links);
     }
 
-    /** Returns a copy with a summary of the node's set-aside messages. */
     public NodeReport withSetAside(@Nullable SetAsideSummary summary) {
         return with(queues, faults, summary, links);
     }

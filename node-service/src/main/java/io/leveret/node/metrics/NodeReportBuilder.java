@@ -60,13 +60,7 @@ final class NodeReportBuilder {
         this.process = new ProcessStatistics(nodeInfo, clock, rates);
     }
 
-    /**
-     * Builds a report with the requested sections.
-     *
-     * @param ledQueues the requested queues that this node leads
-     * @param ownerIds connection ids to resolve; the report includes those that are open on this node
-     * @param trafficQueue the queue whose per-channel traffic is requested, or null
-     */
+    /** Builds a report with the requested sections. See {@link LocalStatistics#report} for the parameters. */
     CompletionStage<NodeReport> build(
             Set<Part> sections,
             Collection<QueueName> ledQueues,

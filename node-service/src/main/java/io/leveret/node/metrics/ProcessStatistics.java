@@ -92,7 +92,7 @@ public final class ProcessStatistics {
                 ioTimes());
     }
 
-    /** Excludes the Eden space, which is mostly garbage, as the reported memory usage does. */
+    /** Returns the used heap. Like the reported memory usage, it excludes the Eden space, which is mostly garbage. */
     private static long heapUsed() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool ->

@@ -16,7 +16,6 @@ public final class QueueChurn implements MetadataListener {
     private final LongAdder created = new LongAdder();
     private final LongAdder deleted = new LongAdder();
 
-    /** @param declarations supplies the number of queue declarations by this node's clients */
     public QueueChurn(NodeName self, LongSupplier declarations) {
         this.self = self;
         this.declarations = declarations;

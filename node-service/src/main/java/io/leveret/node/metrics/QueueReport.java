@@ -8,11 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics of a queue, from its leader.
- *
- * @param idleSince time of the last use, in the API's format; null while the queue is in use
- * @param activeConsumers ids of the consumers that currently receive messages
- * @param exclusiveConsumerTag the tag of the exclusive consumer, or null
+ * The statistics of a queue, from its leader. {@code activeConsumers} has the ids of the consumers that currently
+ * receive messages. {@code idleSince} is the time of the last use in the API's format, or null while the queue is in
+ * use.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueReport(

@@ -58,11 +58,7 @@ final class Series {
         return now < watchedUntil;
     }
 
-    /**
-     * Adds a value if it differs from the previous one.
-     *
-     * @param lastTime the last time at which the metric still had the previous value
-     */
+    /** Adds a value if it has changed. The metric was last seen with its old value at {@code lastTime}. */
     void add(long lastTime, long now, long value, GrowthPolicy policy) {
         long last = size == 0 ? initialValue : values[size - 1];
         if (value == last) {

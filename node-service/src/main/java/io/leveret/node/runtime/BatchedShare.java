@@ -1,9 +1,8 @@
 package io.leveret.node.runtime;
 
 /**
- * Reports a frequently changing amount of memory to a {@link MessagePool.Share} in steps, so that event loops do not take the
- * pool's lock for every message. The reservation differs from the amount by less than a step, and is zero if the amount is. Not
- * thread-safe.
+ * Reports a fast-changing amount of memory to a {@link MessagePool.Share} in steps, to avoid taking the pool's lock per
+ * message. The reservation is off by less than a step, and is zero if the amount is. Not thread-safe.
  */
 public final class BatchedShare {
     private final MessagePool.Share share;
@@ -15,9 +14,7 @@ public final class BatchedShare {
         this.stepBytes = stepBytes;
     }
 
-    /**
-     * The underlying share. Bytes that the caller acquires from it directly must be reported to {@link #onAcquired}.
-     */
+    /** The underlying share. Bytes acquired from it directly must be reported to {@link #onAcquired}. */
     public MessagePool.Share share() {
         return share;
     }

@@ -14,10 +14,7 @@ public final class BlockingThread implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
     private final Consumer<Throwable> errorHandler;
 
-    /**
-     * @param name part of the thread's name
-     * @param errorHandler called on the thread when a task throws; later tasks still run
-     */
+    /** @param errorHandler called on the thread when a task throws; later tasks still run */
     public BlockingThread(String name, Consumer<Throwable> errorHandler) {
         this.errorHandler = errorHandler;
         this.pool = new ThreadPoolExecutor(

@@ -11,7 +11,6 @@ public final class CloseStack implements AutoCloseable {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-    /** Registers a resource, and returns it. */
     public synchronized <T extends AutoCloseable> T add(T resource) {
         resources.push(resource);
         return resource;

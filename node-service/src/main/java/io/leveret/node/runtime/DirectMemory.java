@@ -5,9 +5,8 @@ import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Monitors the direct memory that socket and file buffers share. Its limit is {@code -XX:MaxDirectMemorySize}, or else
- * the heap size. Once it is exhausted every allocation fails, including the journal's, so clients may only use half of
- * it. Thread-safe.
+ * Monitors the direct memory for socket and file buffers, whose limit is {@code -XX:MaxDirectMemorySize} or else the
+ * heap size. Clients may only use half, because exhaustion also fails the journal's allocations. Thread-safe.
  */
 public final class DirectMemory {
     private static final BufferPoolMXBean DIRECT_POOL =

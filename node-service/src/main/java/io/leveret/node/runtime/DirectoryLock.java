@@ -8,10 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Prevents a second node from using the same data directory, in this process or another one. The operating system
- * releases the lock when the process ends.
- */
+/** Locks a data directory against other nodes, in this process or another. The OS releases the lock on exit. */
 public final class DirectoryLock implements AutoCloseable {
     private static final String FILE_NAME = "lock";
 
@@ -21,11 +18,7 @@ public final class DirectoryLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /**
-     * Creates the directory if necessary and locks it.
-     *
-     * @throws IOException when another node has locked the directory
-     */
+    /** Creates the directory if necessary and locks it. Throws if another node holds the lock. */
     public static DirectoryLock acquire(Path dir) throws IOException {
         // The previous process may have been killed between a rename and its fsync.
         AtomicFile.fsyncDirectory(FileTree.createDirectories(dir));

@@ -11,12 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the free disk space of the data directory, and raises an alarm before writes fail. The alarm blocks
- * publishers, so that consumers have space to settle messages. The limit must leave the journal enough space to reclaim
- * its log, which takes a few log files.
- *
- * <p>The alarm is raised when free space falls below the limit. It clears at 10% above the limit, so that it does not
- * flap.
+ * Monitors the free space of the data directory, and raises an alarm before writes fail. The alarm blocks publishers,
+ * so that consumers have space to settle messages. It is raised below the limit, and clears at 10% above it to avoid
+ * flapping. The limit must leave the journal a few log files of space to reclaim its log.
  */
 public final class DiskSpaceMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);

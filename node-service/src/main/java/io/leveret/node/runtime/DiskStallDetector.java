@@ -87,11 +87,7 @@ public final class DiskStallDetector implements AutoCloseable {
                 faultHandler);
     }
 
-    /**
-     * Registers the start of an operation. The caller must always call {@link Operation#end}.
-     *
-     * @param name the name of the operation, for the log
-     */
+    /** Registers the start of an operation, named for the log. The caller must always call {@link Operation#end}. */
     public Operation startOperation(String name, String file) {
         Operation operation = new Operation(name, file);
         inFlight.add(operation);

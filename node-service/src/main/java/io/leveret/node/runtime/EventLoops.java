@@ -33,7 +33,6 @@ public final class EventLoops implements AutoCloseable {
     private final List<SerialExecutor> loops = new ArrayList<>();
     private final AtomicInteger nextIndex = new AtomicInteger();
 
-    /** @param count number of loops, at least 1 */
     public EventLoops(int count, FaultHandler faultHandler) {
         IoHandlerFactory handlerFactory = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("leveret-loop", true), handlerFactory);
@@ -73,9 +72,7 @@ public final class EventLoops implements AutoCloseable {
 
     /**
      * Moves a socket to another loop. Must be called on its current loop, while neither side is sending.
-     *
-     * @param onMoved runs on the target loop, possibly after the socket has closed; it is skipped if the loops are
-     *     stopping
+     * {@code onMoved} runs on the target loop, possibly after the socket has closed, but not if the loops are stopping.
      */
     public void move(Channel channel, SerialExecutor target, Runnable onMoved) {
         EventLoop loop = ((LoopExecutor) target.loop()).eventLoop();

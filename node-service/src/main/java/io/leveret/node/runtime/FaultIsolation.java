@@ -2,10 +2,7 @@ package io.leveret.node.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a task for one object so that its failure does not affect others. {@link OutOfMemoryError} is not caught,
- * because it affects the whole JVM.
- */
+/** Isolates the failure of one object's task. {@link OutOfMemoryError} is not caught, as it affects the whole JVM. */
 public final class FaultIsolation {
     private FaultIsolation() {}
 

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileTree {
     private FileTree() {}
 
-    /**
-     * Whether the path exists. Unlike {@link Files#exists}, it throws on an I/O error instead of reporting the data as
-     * missing.
-     */
+    /** Whether the path exists. Unlike {@link Files#exists}, throws on an I/O error instead of returning false. */
     public static boolean exists(Path path) throws IOException {
         return readAttributesOrNull(path) != null;
     }

@@ -5,7 +5,7 @@ package io.leveret.node.runtime;
  * it for operators, and {@code HeapBudgetTest} checks that all budgets fit into the heap together. Deterministic.
  */
 public enum HeapBudget {
-    /** {@link #DEFINITIONS} and {@link #CLIENTS} together. */
+    /** The combined limit of {@link #DEFINITIONS} and {@link #CLIENTS}. */
     OBJECTS(5, 8),
     /** Queues, exchanges, bindings, users and vhosts. Also covers a parsed definitions file during an import. */
     DEFINITIONS(1, 2),
@@ -22,7 +22,7 @@ public enum HeapBudget {
     QUEUED_BODIES(1, 10, 64),
     /** The {@link MessagePool}. Reduced when the objects take much of the heap: see {@link #messagePoolLimit}. */
     MESSAGES(1, 4),
-    /** {@link #OBJECTS} and {@link #MESSAGES} together. */
+    /** The combined limit of {@link #OBJECTS} and {@link #MESSAGES}. */
     OBJECTS_AND_MESSAGES(3, 4),
     /**
      * The default maximum body size. A body is in memory up to three times (as received, in the journal's write buffer,

@@ -42,7 +42,7 @@ final class HeapShrinkPolicy {
 
     private int repeats;
 
-    /** Returns whether to shrink next. Repeats while effective, as G1 needs ten or more collections to compact. */
+    /** Returns whether to shrink now. Repeats while effective, as G1 needs ten or more collections to compact. */
     boolean onSample(Sample current) {
         if (current.cpuNanos - previous.cpuNanos >= IDLE_CPU_NANOS) {
             periodsToWait = PERIODS_AFTER_LOAD;

@@ -12,9 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Returns unused heap to the operating system when the process is idle. It temporarily enables G1's periodic
- * collections, which are concurrent, unlike {@code System.gc()}. Leaving them on would cost too much CPU on an idle
- * node with many queues.
+ * Returns unused heap to the OS when the process is idle, by enabling G1's periodic collections, which are concurrent,
+ * unlike {@code System.gc()}. Leaving them on would cost too much CPU on an idle node with many queues.
  */
 public final class HeapShrinker {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);

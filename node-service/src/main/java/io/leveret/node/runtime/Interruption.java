@@ -12,9 +12,7 @@ public final class Interruption {
         return failure instanceof ClosedChannelException || failure instanceof InterruptedIOException;
     }
 
-    /**
-     * Restores the interrupt status. Call this after catching an {@link InterruptedException} without rethrowing it.
-     */
+    /** Restores the interrupt status, for callers that catch an {@link InterruptedException} and do not rethrow it. */
     public static void restore() {
         Thread.currentThread().interrupt();
     }

@@ -11,9 +11,7 @@ public final class IsolatingExecutor implements SerialExecutor {
     private final SerialExecutor loop;
     private final Consumer<Throwable> errorHandler;
 
-    /**
-     * @param errorHandler called on the loop for each uncaught exception; it should take the component out of service
-     */
+    /** @param errorHandler called on the loop for each uncaught exception; it should shut down the component */
     public IsolatingExecutor(SerialExecutor loop, Consumer<Throwable> errorHandler) {
         this.loop = loop;
         this.errorHandler = errorHandler;

@@ -10,10 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Resolves host names to addresses of this machine. A container gets a new address at each start, so names are resolved
- * every time, and addresses are never stored.
- */
+/** Resolves host names to addresses of this machine. Nothing is stored, as a container's address changes on restart. */
 public final class LocalAddresses {
     /** A container's name may only become resolvable a few seconds after its process has started. */
     private static final long RESOLVE_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
@@ -43,12 +40,10 @@ public final class LocalAddresses {
     }
 
     /**
-     * Resolves a host to its address on this machine, preferring IPv4 over IPv6. Retries for up to 20 seconds while the
-     * name does not resolve to this machine.
+     * Resolves a name or address (IPv6 may be in brackets) to its address on this machine, preferring IPv4. Retries for
+     * up to 20 seconds while the name does not resolve to this machine.
      *
-     * @param host a name or an address; an IPv6 address may be in brackets
-     * @throws UnknownHostException if none of the host's addresses is local, or several are; the message gives the
-     *     reason
+     * @throws UnknownHostException if none of the host's addresses is local, or several are
      */
     public String find(String host) throws UnknownHostException {
         return requireSingle(host, awaitLocalAddresses(host));

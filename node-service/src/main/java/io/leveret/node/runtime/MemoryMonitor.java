@@ -12,10 +12,9 @@ import org.slf4j.LoggerFactory;
  * publishers, so that consumers have memory to settle messages.
  *
  * <p>The alarm is active when the process uses more than the limit, or when a collection leaves less than a fifth of
- * the heap free. Unused heap does not count, because it is only returned to the operating system when the node is idle.
- *
- * <p>The default limit is 40% of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An
- * explicit limit is not adjusted.
+ * the heap free. Unused heap does not count, because it is only returned to the OS when the node is idle. The default
+ * limit is 40% of the machine's memory, as in RabbitMQ, or more if the maximum heap is larger. An explicit limit is not
+ * adjusted.
  */
 public final class MemoryMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryMonitor.class);
@@ -25,10 +24,7 @@ public final class MemoryMonitor implements AutoCloseable {
     private static final double MAX_FRACTION = 0.8;
     /** Allowance for classes, compiled code, threads and socket buffers. */
     private static final long NON_HEAP_BYTES = 256L << 20;
-    /**
-     * Forces a collection after this many checks over the limit, because blocked publishers allocate too little to
-     * trigger one.
-     */
+    /** Number of checks over the limit before a GC is forced. Blocked publishers allocate too little to cause one. */
     private static final int CHECKS_PER_COLLECTION = 10;
 
     /** Notified of alarm changes on the monitor thread. Must not block. */

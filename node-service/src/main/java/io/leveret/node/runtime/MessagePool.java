@@ -249,9 +249,7 @@ public final class MessagePool {
             }
         }
 
-        /**
-         * Like {@link #fits}, but if it returns false, {@link Holder#onCapacityAvailable} is called once the bytes fit.
-         */
+        /** Like {@link #fits}, but after a refusal, {@link Holder#onCapacityAvailable} is called once the bytes fit. */
         public boolean checkCapacity(long bytes) {
             synchronized (MessagePool.this) {
                 boolean fits = fits(bytes);
@@ -272,10 +270,8 @@ public final class MessagePool {
         }
 
         /**
-         * Acquires the bytes now and returns true, or else as soon as they fit. A claim is eligible for the overdraft
-         * even if its holder already holds other bytes.
-         *
-         * @param onGranted called once a deferred claim is granted, under the same rules as a {@link Holder} callback
+         * Acquires the bytes now and returns true, or else as soon as they fit, and then calls {@code onGranted} like a
+         * {@link Holder} callback. A claim is eligible for the overdraft even if its holder already holds other bytes.
          */
         public boolean claim(long bytes, Runnable onGranted) {
             synchronized (MessagePool.this) {
@@ -297,9 +293,8 @@ public final class MessagePool {
         }
 
         /**
-         * Acquires the bytes without waiting. Because the holder cannot wait, it may use everything its use has left.
-         *
-         * @param mayExceedAlone whether it may exceed the limit while no other holder of its use holds anything
+         * Acquires the bytes without waiting, so it may use everything that its use has left. With
+         * {@code mayExceedAlone}, it may exceed the limit while no other holder of its use holds anything.
          */
         public boolean acquireOrRefuse(long bytes, boolean mayExceedAlone) {
             synchronized (MessagePool.this) {

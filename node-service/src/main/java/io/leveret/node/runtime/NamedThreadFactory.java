@@ -3,10 +3,7 @@ package io.leveret.node.runtime;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Creates daemon threads with the name {@code leveret-<name>-<n>}, so that a thread dump shows the component of each
- * thread.
- */
+/** Creates daemon threads named {@code leveret-<name>-<n>}, so that a thread dump shows each thread's component. */
 public final class NamedThreadFactory implements ThreadFactory {
     private final String name;
     private final AtomicInteger count = new AtomicInteger();

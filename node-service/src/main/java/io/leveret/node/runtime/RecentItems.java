@@ -20,12 +20,7 @@ public final class RecentItems<T> {
         this.weigher = weigher;
     }
 
-    /**
-     * A range of items that ends with the newest one.
-     *
-     * @param missed the number of requested items that have already been dropped
-     * @param next the sequence number of the next item
-     */
+    /** The newest items, the number of requested ones that were already dropped, and the next sequence number. */
     public record Slice<T>(List<T> items, long missed, long next) {}
 
     /** Adds an item, and drops the oldest ones that no longer fit. */

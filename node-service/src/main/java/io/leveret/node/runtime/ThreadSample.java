@@ -8,12 +8,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/**
- * A snapshot of one thread of this process.
- *
- * @param nanos the CPU time that the thread has used
- * @param stack the stack frames, innermost first
- */
+/** A snapshot of one of this process's threads. {@code nanos} is its CPU time, and the innermost frame is first. */
 public record ThreadSample(long id, String name, String state, long nanos, boolean deadlocked, List<String> stack) {
     private static final int MAX_FRAMES = 16;
 

@@ -6,10 +6,7 @@ import java.io.IOException;
 public final class UnknownFormatException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /**
-     * @param file the file
-     * @param detail the unsupported element, such as "version 7"
-     */
+    /** @param detail the unsupported element, such as "version 7" */
     public UnknownFormatException(Object file, String detail) {
         super(file + " has a format that this release of Leveret cannot read: " + detail
                 + ". It is not corrupt, and was left unchanged." + " Start the node with the release that wrote it: see"

@@ -9,11 +9,7 @@ import java.util.concurrent.TimeUnit;
 public final class WorkerPool implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
 
-    /**
-     * @param name part of the threads' names
-     * @param maxQueuedTasks maximum number of queued tasks; further ones fail with
-     *     {@link java.util.concurrent.RejectedExecutionException}
-     */
+    /** Tasks beyond {@code maxQueuedTasks} fail with a {@code RejectedExecutionException}. */
     public WorkerPool(String name, int threadCount, int maxQueuedTasks) {
         pool = new ThreadPoolExecutor(
                 threadCount,

@@ -7,26 +7,18 @@ import java.io.IOException;
  * so writers must check it. Thread-safe.
  */
 public interface WriteLease {
-    /**
-     * Must be called before a write. Does no disk I/O.
-     *
-     * @throws IOException if this process may no longer write
-     */
+    /** Must be called before a write. Throws if this process may no longer write. Does no disk I/O. */
     void checkWrite() throws IOException;
 
     /**
-     * Must be called after an fsync, before the data is reported as durable. If it returns, any process that takes over
-     * the directory will find the data.
-     *
-     * @throws IOException if another process may have taken over the directory
+     * Must be called after an fsync, before the data is reported as durable. Throws if another process may have taken
+     * over the directory. Otherwise, any process that takes over later will find the data.
      */
     void checkDurable() throws IOException;
 
     /**
-     * Renews the lease if a renewal is due. After the first call, the lease expires unless the caller keeps calling.
-     * The thread that fsyncs the data calls this, so that a stalled disk lets the lease expire.
-     *
-     * @return nanoseconds until the next renewal is due
+     * Renews the lease if due, and returns the nanoseconds until the next renewal. After the first call, the lease
+     * expires unless the calls continue. Called by the thread that fsyncs, so that a stalled disk lets it expire.
      */
     long renew();
 }

@@ -1,7 +1,4 @@
-/**
- * Event loops, threads, clocks, randomness, alarms, fatal error handling and atomic files. Other packages access these
- * facilities only through this package.
- */
+/** The only access to event loops, threads, clocks, randomness, alarms, fatal error handling and atomic files. */
 @NullMarked
 package io.leveret.node.runtime;
 

@@ -81,10 +81,7 @@ import org.slf4j.LoggerFactory;
 final class Broker implements MemberCommands.OpenBroker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    /**
-     * A handshake takes about 1 ms of CPU, so a few threads suffice. In a burst, handshakes queue up and time out after
-     * a few seconds.
-     */
+    /** A handshake takes about 1 ms of CPU, so a few threads suffice. In a burst, handshakes queue and may time out. */
     private static final int TLS_THREADS = 2;
 
     private static final int MAX_PENDING_HANDSHAKES = 5_000;
@@ -137,7 +134,8 @@ final class Broker implements MemberCommands.OpenBroker {
 
     private volatile @Nullable BrokerMetrics metrics;
     /**
-     * @param dataDir released when this broker is closed, or when this constructor fails
+     * Takes ownership of the data directory, which is released on close or if this constructor fails.
+     *
      * @throws IOException if the data directory is in use, corrupt or in a newer format, or a port is taken
      */
     Broker(
@@ -232,7 +230,7 @@ final class Broker implements MemberCommands.OpenBroker {
         return service;
     }
 
-    /** Recovers the replicas from the journal. They decide whether this node can rejoin after a force_boot. */
+    /** Recovers the replicas from the journal. They determine whether this node can rejoin after a force_boot. */
     private ForceBootMonitor recoverReplicas() {
         replicas.recover();
         if (settings.roster().members().size() > 1
@@ -336,10 +334,7 @@ final class Broker implements MemberCommands.OpenBroker {
         LOG.info("{} accepts clients", config.nodeName());
     }
 
-    /**
-     * Starts only Raft and the control API. The node does not propose that it is up, so it opens no replicas and its
-     * journal stays unchanged for the next start.
-     */
+    /** Starts only Raft and the control API. Without NodeUp, no replicas are opened and the journal is unchanged. */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
         startFeatureFlags();

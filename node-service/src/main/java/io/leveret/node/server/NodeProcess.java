@@ -78,10 +78,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     /** Set to abort a start in progress, which could otherwise wait indefinitely for other nodes. */
     private volatile boolean isStopRequested;
 
-    /**
-     * @param tls null if TLS is not configured
-     * @param readinessListener notified of whether the node can serve clients
-     */
+    /** Creates a stopped node. {@code tls} is null without TLS. The listener tracks whether clients can be served. */
     public NodeProcess(
             NodeConfig config,
             FaultHandler faultHandler,
@@ -128,10 +125,8 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     /**
-     * Starts the broker at process startup, and returns once it is running. If an operator stops it first, to reset it
-     * or to force its boot, this method waits for the next {@link #startBroker} instead of failing.
-     *
-     * @throws IllegalStateException if the broker cannot start
+     * Starts the broker at process startup, and returns once it is running. If an operator stops it first, for a reset
+     * or force_boot, this waits for the next {@link #startBroker}. Throws if the broker cannot start.
      */
     public void boot() {
         synchronized (lock) {
@@ -255,10 +250,7 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
         return new Broker(config, data, setAside, faultHandler, version, tls, state::setPaused);
     }
 
-    /**
-     * Warms up a waiting standby by starting and stopping a broker on an empty directory. Class loading dominates the
-     * startup time.
-     */
+    /** Starts and stops a broker on an empty directory while a standby waits, as class loading dominates startup. */
     private void warmUp() {
         LOG.info("warming up the standby by starting on an empty directory");
         try {

@@ -39,11 +39,7 @@ public final class NodeServer implements AutoCloseable {
     private final CloseStack resources = new CloseStack();
     private volatile boolean isReady;
 
-    /**
-     * Opens the HTTP ports, which respond in any state of the broker.
-     *
-     * @throws RuntimeException if a port is taken, or a certificate cannot be used
-     */
+    /** Opens the HTTP ports, which respond in any broker state. Throws if a port or certificate is unusable. */
     public NodeServer(NodeConfig config) {
         prepareDataDirectory(config);
         FaultHandler faultHandler = new FatalFaultHandler();

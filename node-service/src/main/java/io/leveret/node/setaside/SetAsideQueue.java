@@ -8,12 +8,7 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes the set-aside messages of one replica.
- *
- * @param queue null if the metadata did not identify the replica's queue
- * @param sinceMillis the time at which the messages were set aside
- */
+/** Describes one replica's messages, which were set aside at {@code sinceMillis}. The queue is null if unknown. */
 public record SetAsideQueue(
         String id, @Nullable QueueDefinition queue, long messages, long bytes, long sinceMillis, String reason) {
     private static final int VERSION = 1;

@@ -85,11 +85,7 @@ public final class SetAsideStore {
         this.clock = clock;
     }
 
-    /**
-     * Stores messages. They are durable when this returns.
-     *
-     * @param id must be the same for the same content, so that retrying an interrupted attempt is idempotent
-     */
+    /** Stores messages durably. The same content must have the same id, so that a retry is idempotent. */
     public SetAsideQueue add(String id, @Nullable QueueDefinition queue, String reason, Source source)
             throws IOException {
         Optional<SetAsideQueue> existing = readDescription(id);
@@ -223,8 +219,7 @@ public final class SetAsideStore {
             if (unknown != null) {
                 throw new UnknownFormatException(file, unknown);
             }
-            // The messages have their own checksums, so they can still be restored into a queue that the operator
-            // chooses.
+            // The messages have their own checksums, so an operator can still restore them into a chosen queue.
             return Optional.of(describeByCounting(id, file + " is corrupt, so their queue is not known"));
         }
     }
@@ -254,9 +249,8 @@ public final class SetAsideStore {
     }
 
     /**
-     * Reads a page of intact messages from the cursor. The page is empty at the end of the file.
-     *
-     * @throws IOException also at the end of the file, if some messages were corrupt or missing
+     * Reads a page of intact messages from the cursor. At the end of the file, returns an empty page, or throws if some
+     * messages were corrupt or missing.
      */
     public Page read(SetAsideQueue queue, Cursor cursor) throws IOException {
         List<StoredMessage> messages = new ArrayList<>();

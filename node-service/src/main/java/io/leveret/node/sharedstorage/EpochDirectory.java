@@ -54,11 +54,7 @@ final class EpochDirectory {
         return newestEpochDir(dataDir) != null;
     }
 
-    /**
-     * Creates the directory for this epoch. It is complete and durable when this returns.
-     *
-     * @throws IOException also if a node without a standby is using the data
-     */
+    /** Creates this epoch's directory, complete and durable. Throws if a node without a standby is using the data. */
     Path create() throws IOException {
         if (existsIn(dataDir)) {
             return takeOver();

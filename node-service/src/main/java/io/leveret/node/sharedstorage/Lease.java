@@ -101,10 +101,7 @@ public final class Lease implements WriteLease, AutoCloseable {
         return renewIfDue();
     }
 
-    /**
-     * Completes once the next owner is guaranteed to find everything that was durable before this call. May be called
-     * from any thread.
-     */
+    /** Completes once the next owner is sure to find everything that was durable before this call. Thread-safe. */
     public CompletionStage<@Nullable Void> confirmOwnership() {
         CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
         pendingChecks.add(result);

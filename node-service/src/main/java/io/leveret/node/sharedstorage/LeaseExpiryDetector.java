@@ -15,21 +15,15 @@ final class LeaseExpiryDetector {
     private String content = "";
     private long lastChangeNanos;
 
-    /**
-     * @param leaseNanos the minimum lease duration, used if the lease file states none or a shorter one
-     * @param marginNanos the additional time to wait after the lease has expired
-     */
+    /** Waits for the lease duration in the file, but at least {@code leaseNanos}, plus {@code marginNanos}. */
     LeaseExpiryDetector(long leaseNanos, long marginNanos) {
         this.leaseNanos = leaseNanos;
         this.marginNanos = marginNanos;
     }
 
     /**
-     * Records a read of the lease file, and returns whether the lease had expired when the read started. If this
-     * process was paused between two reads, the pause only counts if the content is unchanged afterwards.
-     *
-     * @param readStartNanos the monotonic time before the file was read
-     * @param readEndNanos the monotonic time after it was read
+     * Records a read of the lease file, with its monotonic start and end times, and returns whether the lease had
+     * expired at the start. A pause of this process between two reads only counts if the content is unchanged.
      */
     boolean checkExpired(long newestEpoch, String newestContent, long readStartNanos, long readEndNanos) {
         LeaseRecord lease = LeaseRecord.parse(newestContent);

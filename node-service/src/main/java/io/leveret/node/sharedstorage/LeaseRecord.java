@@ -3,7 +3,7 @@ package io.leveret.node.sharedstorage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a lease file, one line of text. Its length is fixed, so that renewals can overwrite the file in place.
+ * The content of a lease file: one line of fixed length, so that renewals can overwrite it in place.
  *
  * @param isHeld false if the owner has stopped and will not write again
  * @param renewals the number of renewals in this epoch

@@ -19,12 +19,7 @@ public final class Standby {
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
     private static final long POLL_MILLIS = 250;
 
-    /**
-     * Ownership of the data directory, valid as long as the lease is held.
-     *
-     * @param directory the data of this epoch
-     * @param lease must be closed after the last write
-     */
+    /** This epoch's directory, owned while the lease is held. The lease must be closed after the last write. */
     public record Ownership(Path directory, Lease lease) {}
 
     private final Path dataDir;
@@ -33,7 +28,7 @@ public final class Standby {
     private final FaultHandler faultHandler;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    /** @param dataDir the data directory, which must already exist */
+    /** @param dataDir must already exist */
     public Standby(Path dataDir, StandbySettings settings, NodeClock clock, FaultHandler faultHandler) {
         this.dataDir = dataDir;
         this.settings = settings;

@@ -6,12 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The protocol version and heartbeat intervals negotiated by a CONNECT frame. Deterministic.
- *
- * @param sendMillis the interval of the node's heartbeats; 0 for none
- * @param receiveMillis the interval of the client's heartbeats; 0 for none
- */
+/** The version and heartbeat intervals (0 for none) negotiated by CONNECT, from the node's side. Deterministic. */
 record ConnectParameters(String version, long sendMillis, long receiveMillis) {
 
     static final String OLDEST_VERSION = "1.0";

@@ -6,10 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame received from a client.
- *
- * @param headers the unescaped headers, in order. If a header is repeated, the first value is used
- * @param memoryBytes the frame's approximate size in memory
+ * A frame received from a client, with its approximate size in memory. The headers are unescaped and in order; if one
+ * is repeated, the first value is used.
  */
 record Frame(String command, Map<String, String> headers, byte[] body, int memoryBytes) {
 
@@ -59,9 +57,7 @@ record Frame(String command, Map<String, String> headers, byte[] body, int memor
         return new Frame(command, trimmed, body, memoryBytes);
     }
 
-    /**
-     * Checks that a name or id fits into an AMQP short string. {@code label} describes it in the error message.
-     */
+    /** Checks that a name or id fits into an AMQP short string. The label names it in the error message. */
     static String requireShortString(String label, String text) {
         if (!ShortString.fits(text)) {
             throw StompException.nonFatal(

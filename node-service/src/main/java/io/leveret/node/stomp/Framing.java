@@ -6,9 +6,8 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The transport framing of outgoing STOMP frames. Over WebSocket, each frame is one message. Its header (RFC 6455,
- * section 5.2) is written directly into the send buffer, so that a batch needs one write and a large body is not copied
- * again. Deterministic.
+ * The transport framing of outgoing STOMP frames. Over WebSocket, each frame is one message, whose header (RFC 6455,
+ * 5.2) goes directly into the send buffer: a batch needs one write, and a large body no extra copy. Deterministic.
  */
 public enum Framing {
     /** No framing: plain TCP or TLS. */

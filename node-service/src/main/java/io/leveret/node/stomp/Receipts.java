@@ -7,9 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends responses to a client in the order of its frames. Each response waits until all earlier SENDs are confirmed, so
  * a RECEIPT also covers earlier SENDs that did not request one. No responses follow a SEND that a queue has refused.
- * Deterministic.
- *
- * <p>Bound: the channel accepts no more frames while {@link #isFull}.
+ * Deterministic. Bound: the channel accepts no more frames while {@link #isFull}.
  */
 final class Receipts {
 

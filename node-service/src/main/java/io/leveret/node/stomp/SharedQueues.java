@@ -7,9 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Declares the queues of {@code /queue/} destinations for one connection: on first use, and again after a deletion, so
- * that no message is dropped despite its RECEIPT. Used on the connection's event loop. Bound:
- * {@link #MAX_CACHED_DECLARATIONS} declarations.
+ * Declares one connection's {@code /queue/} destinations on first use and after a deletion, so that no message is
+ * dropped despite its RECEIPT. Used on the connection's event loop. Bound: {@link #MAX_CACHED_DECLARATIONS}.
  */
 final class SharedQueues {
 

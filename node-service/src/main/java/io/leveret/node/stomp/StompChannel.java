@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The single channel of an authenticated STOMP connection. It processes frames sequentially, and is always in confirm
- * mode. Used on the connection's event loop.
- */
+/** The only channel of a STOMP connection: sequential, always in confirm mode, and used on the connection's loop. */
 final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Client {
 
     private static final Logger LOG = LoggerFactory.getLogger(StompChannel.class);

@@ -13,10 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * STOMP over TCP and TLS.
- *
- * @param isImplicitConnect whether a client may omit CONNECT
- * @param isCertificateLogin whether a CONNECT without a login authenticates as the user of the client certificate
+ * STOMP over TCP and TLS. With {@code isImplicitConnect}, a client may omit CONNECT. With {@code isCertificateLogin}, a
+ * CONNECT without a login authenticates as the user of the client certificate.
  */
 public record StompProtocol(
         StompConfig config,

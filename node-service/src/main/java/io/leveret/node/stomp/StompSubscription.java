@@ -6,10 +6,7 @@ import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the MESSAGE frames of one subscription, and tracks what a cumulative ACK covers. Used on the connection's
- * event loop.
- */
+/** Writes a subscription's MESSAGE frames, and tracks what a cumulative ACK covers. Used on the connection's loop. */
 final class StompSubscription implements ChannelContext.DeliveryWriter {
 
     static final String SEPARATOR = "@@";

@@ -15,9 +15,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages one connection's subscriptions and their queues: SUBSCRIBE, UNSUBSCRIBE, ACK, NACK and temporary reply
- * queues. Each subscription is a consumer, with the same tag as in RabbitMQ. Used on the connection's event loop.
- * Bound: the consumer limits.
+ * Manages one connection's subscriptions, their queues and its temporary reply queues. Each subscription is a consumer,
+ * with the same tag as in RabbitMQ. Used on the connection's event loop. Bound: the consumer limits.
  */
 final class Subscriptions {
 
@@ -112,8 +111,7 @@ final class Subscriptions {
                 if (isClosed) {
                     close();
                 } else if (declaration.isAutoDelete()) {
-                    // Consume before binding: if this node died in between, a bound queue without a consumer would grow
-                    // forever.
+                    // Consume before binding, or a crash in between would leave a queue that grows forever.
                     consume.accept(name, () -> bind.accept(onDone));
                 } else {
                     // Bind before consuming, so that the RECEIPT precedes the backlog.

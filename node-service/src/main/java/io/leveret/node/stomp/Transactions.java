@@ -9,11 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open transactions of one connection, by name. Unlike in AMQP, several may be open and interleaved. A commit
- * settles deliveries only after its messages are confirmed, so that a client that forwards messages loses none. Used on
- * the connection's event loop.
- *
- * <p>Bound: {@link #MAX_OPEN}, and the transaction memory of the {@link PublishWindow}.
+ * The open transactions of one connection, by name. Unlike in AMQP, several may be interleaved. A commit settles
+ * deliveries only after its messages are confirmed, so that a client that forwards messages loses none. Used on the
+ * connection's event loop. Bound: {@link #MAX_OPEN}, and the {@link PublishWindow}.
  */
 final class Transactions {
 

@@ -3,10 +3,8 @@ package io.leveret.node.stomp;
 import java.util.Set;
 
 /**
- * The WebSocket settings of Web STOMP.
- *
- * @param origins the origins that may connect, in lower case; empty allows all
- * @param usesHttpAuth whether the user comes from the request's Basic authentication, falling back to the default user
+ * The WebSocket settings of Web STOMP. The allowed {@code origins} are in lower case; an empty set allows all. With
+ * {@code usesHttpAuth}, the user comes from the request's Basic authentication, or else is the default user.
  */
 public record WebSocketConfig(
         String path, Framing framing, int maxBodyBytes, Set<String> origins, boolean usesHttpAuth) {

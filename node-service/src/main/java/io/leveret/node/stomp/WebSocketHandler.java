@@ -41,10 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Performs the WebSocket handshake before the connection starts, and then forwards the payloads as a byte stream. Used
- * on the socket's event loop.
- */
+/** Performs the WebSocket handshake, then forwards the payloads as a byte stream. Used on the socket's event loop. */
 final class WebSocketHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketHandler.class);
@@ -83,8 +80,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter {
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HTTP_HEADER_BYTES)),
                 new HttpObjectAggregator(0, true) {
-                    // By default, Netty responds to each such request and keeps the socket open, even if the client
-                    // never reads.
+                    // Netty would respond to each one and keep the socket open, even if the client never reads.
                     @Override
                     protected void handleOversizedMessage(ChannelHandlerContext ctx, HttpMessage oversized) {
                         if (!hasResponded) {

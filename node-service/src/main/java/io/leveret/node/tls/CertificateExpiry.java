@@ -22,21 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateExpiry {
     private CertificateExpiry() {}
 
-    /**
-     * Returns the expiry time of each certificate in this node's chain, leaf first.
-     *
-     * @throws UncheckedIOException if the file cannot be read
-     */
+    /** Returns the expiry time of each certificate in this node's chain, leaf first. Throws if it is unreadable. */
     public static List<Instant> ofChain(TlsFiles files) {
         return expiryTimes(() ->
                 files.key() == null ? readPkcs12(files.certificate(), files.password()) : readPem(files.certificate()));
     }
 
-    /**
-     * Returns the expiry time of each CA certificate, or an empty list if none is configured.
-     *
-     * @throws UncheckedIOException if the file cannot be read
-     */
+    /** Returns the expiry time of each CA certificate, if any are configured. Throws if their file is unreadable. */
     public static List<Instant> ofAuthorities(TlsFiles files) {
         Path caFile = files.authorities();
         return caFile == null ? List.of() : expiryTimes(() -> readPem(caFile));

@@ -57,10 +57,9 @@ public record ClientTls(
     private static final String DEFAULT_DEPTH = "10";
 
     /**
-     * @param verifyByDefault whether to verify the server if neither {@code verify} nor {@code cacertfile} is
-     *     given
-     * @throws IllegalArgumentException if a value is invalid; the message starts with a verb, so the caller can prepend
-     *     a subject
+     * Parses the options. {@code verifyByDefault} applies if there is no {@code verify} or {@code cacertfile}.
+     *
+     * @throws IllegalArgumentException for an invalid value; the message lacks a subject, which the caller prepends
      */
     public static ClientTls of(Map<String, String> options, boolean verifyByDefault) {
         String authorities = options.get("cacertfile");

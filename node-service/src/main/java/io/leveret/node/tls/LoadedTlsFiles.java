@@ -33,9 +33,7 @@ import org.springframework.core.NestedExceptionUtils;
 
 /**
  * One loaded version of the TLS files. Each version has its own context, so sessions of an earlier one cannot be
- * resumed.
- *
- * @param trustManager null if no CA bundle is configured
+ * resumed. The trust manager is null if no CA bundle is configured.
  */
 record LoadedTlsFiles(
         SSLContext context,

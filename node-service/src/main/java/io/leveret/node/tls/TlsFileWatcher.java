@@ -61,7 +61,6 @@ public final class TlsFileWatcher implements AutoCloseable {
         LOG.info("the TLS certificates were reloaded; new connections use them: {}", loaded);
     }
 
-    /** The TLS material, which always reflects the most recently loaded files. */
     public TlsMaterial material() {
         return material;
     }

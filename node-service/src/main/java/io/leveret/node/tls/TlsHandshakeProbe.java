@@ -40,10 +40,8 @@ public final class TlsHandshakeProbe {
     }
 
     /**
-     * Performs the handshake, and closes the socket.
-     *
-     * @return a description of the certificate problem, or empty if both sides accept each other
-     * @throws IOException if the peer presents no certificate, or stops responding
+     * Performs the handshake, and closes the socket. Returns the certificate problem, or empty if both sides accept
+     * each other. Throws if the peer presents no certificate, or stops responding.
      */
     public Optional<String> run(Socket plain) throws IOException {
         try (SSLSocket socket =

@@ -43,8 +43,8 @@ public final class DataUpgrade {
     private final DirectorySwap swap;
 
     /**
-     * @param members the configured members, because format 1 did not store them
-     * @param settingsFactory creates this node's metadata settings for a roster and a data directory
+     * The members come from the settings, because format 1 did not store them. The factory creates this node's metadata
+     * settings for a roster and a data directory.
      */
     public DataUpgrade(
             Path dataDir, List<MemberAddress> members, BiFunction<Roster, Path, MetadataSettings> settingsFactory) {

@@ -25,7 +25,7 @@ public final class StoredVersions {
 
     private StoredVersions() {}
 
-    /** Indicates whether the journal and the metadata are in format 1. */
+    /** Whether the journal and the metadata are in format 1. */
     record LegacyData(boolean hasJournal, boolean hasMetadata) {
         boolean hasAny() {
             return hasJournal || hasMetadata;
@@ -36,11 +36,7 @@ public final class StoredVersions {
         void run() throws IOException;
     }
 
-    /**
-     * Requires the current format. Used by a node with a standby, which never converts data.
-     *
-     * @throws IOException if this release cannot open the directory without converting it
-     */
+    /** Throws unless the directory is in the current format. For a node with a standby, which never converts data. */
     public static void requireCurrent(Path dataDir) throws IOException {
         if (DirectorySwap.isUnfinished(dataDir) || check(dataDir).hasAny()) {
             throw new IOException("the data in " + dataDir + " is that of release 0.1.0. Start the node once without"

@@ -19,7 +19,6 @@ public final class UnsupportedPatternCheck {
 
     private UnsupportedPatternCheck() {}
 
-    /** Returns a warning for each unsupported pattern. */
     public static List<String> findWarnings(DefinitionsImage image) {
         UnsupportedPatternCheck checker = new UnsupportedPatternCheck();
         for (VhostName vhost : image.vhosts().keySet()) {

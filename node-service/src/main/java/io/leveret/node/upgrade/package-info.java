@@ -1,7 +1,4 @@
-/**
- * Checks the formats of a data directory before a start, and converts those of release 0.1.0: see
- * docs/operating/upgrading.md.
- */
+/** Checks a data directory's formats, and converts those of release 0.1.0: see docs/operating/upgrading.md. */
 @NullMarked
 package io.leveret.node.upgrade;
 

@@ -1,6 +1,4 @@
 package io.leveret.model.control;
 
-/**
- * The body of a refused request. {@code error} is a short code such as "bad_request", {@code reason} the error message.
- */
+/** The body of an error response. {@code error} is a code such as "bad_request", and {@code reason} the message. */
 public record ApiError(String error, String reason) {}

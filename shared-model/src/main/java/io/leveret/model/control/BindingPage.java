@@ -6,15 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/**
- * A page of the bindings from an exchange.
- *
- * @param total the number of bindings without the filter
- * @param matching the number of bindings that pass the filter
- * @param page the number of this page, starting at 1
- */
+/** A page of an exchange's bindings, numbered from 1. Of {@code total} bindings, {@code matching} pass the filter. */
 public record BindingPage(List<BindingView> bindings, int total, int matching, int page) {
-    /** The number of bindings on a full page. */
     public static final int SIZE = 100;
 
     /** Returns the requested page, converting only its elements. A page number past the end yields the last page. */

@@ -32,10 +32,7 @@ public final class ControlSignature {
 
     public static final String SIGNATURE_HEADER = "Leveret-Signature";
 
-    /**
-     * The {@code error} of a 401 for a wrong or missing signature. A user without permission gets "not_authorised"
-     * instead.
-     */
+    /** The {@code error} of a 401 for a wrong or missing signature. Missing permissions yield "not_authorised". */
     public static final String REFUSED = "wrong_signature";
 
     /** Maximum clock skew between sender and receiver. A larger one indicates a wrong clock or a replay. */
@@ -53,10 +50,7 @@ public final class ControlSignature {
         this.key = secret.strip().getBytes(StandardCharsets.UTF_8);
     }
 
-    /**
-     * The signed parts of a request besides the body. {@code user}, {@code millis} and {@code nonce} are the values of
-     * their headers; {@code user} is empty when there is no such header.
-     */
+    /** The signed parts of a request besides the body. The last three are header values, and the user may be empty. */
     public record Request(String method, String target, String user, String millis, String nonce) {}
 
     /** Returns the digest of a body, as sent in {@link #BODY_HEADER}. */
@@ -94,10 +88,8 @@ public final class ControlSignature {
     }
 
     /**
-     * Returns an HMAC which proves that a certificate belongs to a node of this cluster.
-     *
-     * @param nonce the nonce of the request being responded to, which prevents replay of the response
-     * @param certificate the DER-encoded certificate
+     * Returns an HMAC which proves that a DER-encoded certificate belongs to a node of this cluster. It covers the
+     * request's nonce, so that the response cannot be replayed.
      */
     public String vouch(String nonce, byte[] certificate) {
         String text = String.join("\n", "leveret-certificate-1", nonce, digest(certificate));

@@ -2,11 +2,7 @@ package io.leveret.model.control;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 
-/**
- * A user name and password to authenticate.
- *
- * @param peerHost the client's address, because some users may log in only through the loopback interface
- */
+/** Login credentials. {@code peerHost} is the client's address, since some users may log in only from loopback. */
 public record Credentials(
         String username,
         String password,

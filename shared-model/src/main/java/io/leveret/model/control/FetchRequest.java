@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of {@code POST /queues/…/get}.
  *
- * @param ackMode {@code ack_requeue_true}, {@code ack_requeue_false}, {@code reject_requeue_true} or
- *     {@code reject_requeue_false}
+ * @param ackMode {@code ack_requeue_true}, {@code reject_requeue_true}, or either with {@code _false}
  * @param encoding {@code auto} or {@code base64}
  * @param truncate the maximum number of bytes to return per payload; absent for no limit
  */

@@ -46,12 +46,7 @@ public record PolicyPreview(
         List<PolicyTie> ties,
         List<QueueChange> queues) {
 
-    /**
-     * The change in one queue's placement.
-     *
-     * @param before the nodes that have a replica now, leader first
-     * @param after the nodes that would have a replica after the change, leader first
-     */
+    /** The nodes with a replica of one queue before and after the change, leader first. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record QueueChange(String name, @Nullable String policy, List<String> before, List<String> after) {}
 }

@@ -1,10 +1,7 @@
 package io.leveret.model.control;
 
 /**
- * Two policies of equal priority that match the same queues. The first by name applies.
- *
- * @param with the other policy
- * @param queues how many queues both match
- * @param applies the name of the policy that applies
+ * A tie with another policy of equal priority. {@code queues} counts the queues that both match. {@code applies} names
+ * the winner, which is the first by name.
  */
 public record PolicyTie(String with, int priority, int queues, String applies) {}

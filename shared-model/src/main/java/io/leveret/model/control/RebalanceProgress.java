@@ -5,10 +5,7 @@ import java.util.List;
 
 /**
  * Progress of the last rebalance that a node started. Once it has ended, the remaining moves are abandoned.
- *
- * @param planned the number of leaders to move
- * @param moved the number of leaders moved so far
- * @param notes the notes of its {@link RebalancePlan}
+ * {@code planned} and {@code moved} count leaders, and {@code notes} are those of its {@link RebalancePlan}.
  */
 public record RebalanceProgress(
         int planned,

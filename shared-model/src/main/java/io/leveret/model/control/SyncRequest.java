@@ -3,12 +3,7 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A filter that selects which of the queues with unsynchronised mirrors to synchronise.
- *
- * @param vhost null for all vhosts
- * @param policy the policy that must apply to the queues; null for any
- */
+/** Selects the queues whose mirrors to synchronise, by vhost and by effective policy. Null matches any. */
 public record SyncRequest(@Nullable String vhost, @Nullable String policy) {
     public static final SyncRequest ALL = new SyncRequest(null, null);
 

@@ -5,22 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A section of a vhost's routing graph, small enough for one diagram.
- *
- * @param matching the number of exchanges and queues that qualify as starting points, across all pages
- * @param page the number of this page, starting at 1
+ * A page of a vhost's routing graph, small enough for one diagram. Pages are numbered from 1. {@code matching} counts
+ * the exchanges and queues that qualify as starting points, across all pages.
  */
 public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, int page) {
     /** Number of starting points (exchanges and queues) per page. */
     public static final int STARTS = 12;
 
     /**
-     * An exchange or a queue.
+     * An exchange or a queue. The two counts are the neighbours omitted because of the size limit.
      *
      * @param type such as {@code topic} or {@code classic}; null if the object is referenced but does not exist
      * @param isStart whether this vertex is a starting point of the search
-     * @param moreSources the number of its sources omitted because of the size limit
-     * @param moreDestinations the number of its destinations omitted because of the size limit
      */
     public record Vertex(
             String name,
@@ -38,9 +34,8 @@ public record Topology(List<Vertex> vertices, List<Edge> edges, int matching, in
     }
 
     /**
-     * All routes of one kind between two vertices.
+     * All routes of one kind between two vertices, which are given as indexes into the list of vertices.
      *
-     * @param from an index into the list of vertices, as is {@code to}
      * @param keys the first few routing keys, each with the arguments of its binding
      * @param count the number of bindings; 1 for other kinds of route
      */

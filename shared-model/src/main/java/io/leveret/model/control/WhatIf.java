@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A forecast of the state of the queues if the given nodes were gone. It includes problems that already exist.
  *
- * @param nodes the nodes assumed to be gone
  * @param hasMajority whether a connected majority of the voters would remain; if not, every queue stops
  * @param isSafe whether a majority is left, every queue continues with all its messages, and no network problem remains
  * @param effects the effects that apply to at least one queue, worst first
@@ -98,10 +97,7 @@ public record WhatIf(
         }
     }
 
-    /**
-     * @param leader null if the queue would have no leader
-     * @param messagesOn absent nodes that may have messages which the leader lacks
-     */
+    /** A queue with its future leader, if any, and the absent nodes that may have messages which that leader lacks. */
     public record AffectedQueue(
             String vhost,
             String name,

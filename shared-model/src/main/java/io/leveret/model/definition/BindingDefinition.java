@@ -8,13 +8,11 @@ import java.util.Map;
 public record BindingDefinition(
         ExchangeName source, Destination destination, String bindingKey, Map<String, Object> arguments) {
 
-    /** The kind of a binding's destination. */
     public enum Kind {
         QUEUE,
         EXCHANGE
     }
 
-    /** The destination of a binding. */
     public record Destination(Kind kind, String name) {}
 
     public VhostName vhost() {

@@ -101,10 +101,7 @@ public final class BoundedPattern {
         }
     }
 
-    /**
-     * Returns an error if matching a valid expression might overflow the stack. An overflow depends on the node, so
-     * nodes could disagree on the result.
-     */
+    /** Returns an error if a valid expression might overflow the stack on some nodes, which would then disagree. */
     static Optional<PatternError> validateDepth(String expression) {
         return new PatternAnalyzer(expression).frames(ShortString.BYTES_MAX) > MAX_FRAMES
                 ? Optional.of(new PatternError("a repeated group is too complex", 0))
@@ -131,6 +128,5 @@ public final class BoundedPattern {
         return new PatternError(description.toLowerCase(Locale.ROOT), Math.max(e.getIndex(), 0));
     }
 
-    /** An error message and the index at which the parser found the error. */
     record PatternError(String message, int index) {}
 }

@@ -5,9 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user whose permissions a shovel, an upstream or a migration runs with.
- *
- * @param grant null for an internal user, whose permissions are looked up on each check
+ * The user whose permissions a shovel, an upstream or a migration runs with. {@code grant} is null for an internal
+ * user, whose permissions are looked up on each check.
  */
 public record Creator(UserName name, @Nullable Grant grant) {
     /** Creates an instance for an internal user. */

@@ -14,7 +14,7 @@ final class LinearPattern {
 
     private static final int LAST_HANGING = 0x1C88;
 
-    /** RE2/J skips case folding for a range that covers everything between these two code points. */
+    /** RE2/J skips case folding for a range that spans both of these code points. */
     private static final int FIRST_FOLDED = 'A';
 
     private static final int LAST_FOLDED = 0x1044F;

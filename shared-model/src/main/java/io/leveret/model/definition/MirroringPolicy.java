@@ -71,10 +71,7 @@ public record MirroringPolicy(
                 : defaultValue;
     }
 
-    /**
-     * Returns the settings of a quorum queue, which ignores policies. It has {@code x-quorum-initial-group-size}
-     * replicas (three by default), and a publish needs a majority of them.
-     */
+    /** Returns the settings of a quorum queue, which ignores policies, and needs a majority of its group to publish. */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
         int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))
@@ -99,10 +96,8 @@ public record MirroringPolicy(
     }
 
     /**
-     * Returns whether an unsynchronised mirror may be promoted when no mirror is in sync.
-     *
-     * @param policy null for a queue that still has mirrors after its policy was removed
-     * @param isShutdown true if the leader's node was stopped deliberately, false if it failed
+     * Returns whether an unsynchronised mirror may be promoted after a deliberate stop or a failure, if no mirror is in
+     * sync. {@code policy} is null for a queue that still has mirrors after its policy was removed.
      */
     public static boolean promotesUnsynchronised(@Nullable MirroringPolicy policy, boolean isShutdown) {
         if (policy == null) {

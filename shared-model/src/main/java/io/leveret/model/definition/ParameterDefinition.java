@@ -5,10 +5,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A runtime parameter of a vhost, such as a shovel or the vhost's limits.
- *
- * @param value a JSON value
- * @param creator the user whose permissions apply to the parameter; null for the operator, who has full permissions
+ * A runtime parameter of a vhost, such as a shovel or the vhost's limits, with a JSON value. The permissions of its
+ * creator apply to it. A null creator is the operator, who has full permissions.
  */
 public record ParameterDefinition(
         VhostName vhost,

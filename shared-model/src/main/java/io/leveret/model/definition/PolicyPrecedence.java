@@ -6,10 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides which value of a key applies when a policy, an operator policy and a queue argument conflict. Nodes apply
- * these rules, and the management UI explains them. Deterministic.
- */
+/** Resolves conflicts between policies, operator policies and queue arguments for nodes and the UI. Deterministic. */
 public final class PolicyPrecedence {
     /** Prefix that turns a policy key into the name of the corresponding queue argument. */
     public static final String ARGUMENT_PREFIX = "x-";
@@ -77,7 +74,7 @@ public final class PolicyPrecedence {
         };
     }
 
-    /** A number of replicas wins over a list of nodes. */
+    /** Compares two values of ha-params. A number of replicas wins over a list of nodes. */
     private static boolean hasLargerParams(Object policyValue, Object operatorValue) {
         if (policyValue instanceof Number a) {
             return !(operatorValue instanceof Number b && b.longValue() > a.longValue());
@@ -90,7 +87,7 @@ public final class PolicyPrecedence {
         return isArgumentUsed(key, arguments, policy) ? arguments.get(ARGUMENT_PREFIX + key) : policy.get(key);
     }
 
-    /** Returns whether {@link #value} comes from the argument. One of the wrong type never overrides a policy. */
+    /** Returns whether {@link #value} comes from the argument. A value of the wrong type never overrides a policy. */
     public static boolean isArgumentUsed(String key, Map<String, Object> arguments, Map<String, Object> policy) {
         Object argument = arguments.get(ARGUMENT_PREFIX + key);
         Object policyValue = policy.get(key);

@@ -60,7 +60,7 @@ public final class PolicyValidation {
         return BoundedPattern.validate(pattern).map(PolicyValidation::formatError);
     }
 
-    /** Returns the error in a new policy's pattern, if any. All nodes must agree on it, as it affects failover. */
+    /** Returns the error in a new policy's pattern, if any. Its matches affect failover, so all nodes must agree. */
     public static Optional<String> checkPolicyPattern(String pattern) {
         return checkPattern(pattern)
                 .or(() -> BoundedPattern.validateDepth(pattern).map(PolicyValidation::formatError));

@@ -4,10 +4,8 @@ import io.leveret.model.QueueName;
 import java.util.Map;
 
 /**
- * A queue as declared.
- *
- * @param arguments field-table values: String, Boolean, Byte, Short, Integer, Long, Float, Double, BigDecimal, Date,
- *     byte[], List, Map. Immutable
+ * A queue as declared. The arguments are immutable, and hold field-table values: String, Boolean, Byte, Short, Integer,
+ * Long, Float, Double, BigDecimal, Date, byte[], List or Map.
  */
 public record QueueDefinition(
         QueueName name, boolean isDurable, boolean isExclusive, boolean isAutoDelete, Map<String, Object> arguments) {

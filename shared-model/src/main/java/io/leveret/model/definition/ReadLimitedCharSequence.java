@@ -5,7 +5,6 @@ final class ReadLimitedCharSequence implements CharSequence {
     private final String text;
     private int readsLeft;
 
-    /** @param maxReads the maximum number of calls to {@link #charAt} */
     ReadLimitedCharSequence(String text, int maxReads) {
         this.text = text;
         this.readsLeft = maxReads;

@@ -3,10 +3,7 @@ package io.leveret.model.definition;
 import io.leveret.model.UserName;
 import java.util.List;
 
-/**
- * A user. {@code passwordHash} is the base64 of salt and digest, as RabbitMQ exports it. If it is empty, the user
- * cannot log in with a password.
- */
+/** A user. {@code passwordHash} is base64(salt + digest), as in RabbitMQ. If empty, it disables password login. */
 public record UserDefinition(UserName name, String passwordHash, String hashingAlgorithm, List<String> tags) {
     /** The tag that grants full management access. */
     public static final String ADMINISTRATOR = "administrator";

@@ -89,7 +89,7 @@ public final class LenientJson {
         return json.parseDocument();
     }
 
-    /** Parses a JSON string. */
+    /** Parses JSON text. */
     public static @Nullable Object read(String text) throws NotJsonException {
         return new LenientJson(text, Integer.MAX_VALUE, null).parseDocument();
     }

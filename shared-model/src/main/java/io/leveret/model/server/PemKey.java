@@ -16,20 +16,14 @@ import org.springframework.core.io.ResourceLoader;
 
 /**
  * A PEM file with a private key, which may be encrypted with any scheme that OpenSSL supports. As a Spring protocol
- * resolver, it lets SSL bundles read the decrypted key and still watch its file. Thread-safe.
- *
- * @param location a path or a URI
- * @param password null when there is none
+ * resolver, it lets SSL bundles read the decrypted key and still watch its file. The location is a path or a URI.
+ * Thread-safe.
  */
 public record PemKey(String location, @Nullable String password) implements ProtocolResolver {
     private static final Pattern ENCRYPTED = Pattern.compile(
             "(?s)-----BEGIN (ENCRYPTED PRIVATE KEY-----|\\w+ PRIVATE KEY-----\\s+Proc-Type).*?-----END [\\w ]+-----");
 
-    /**
-     * Returns the contents of the file, with the key decrypted.
-     *
-     * @throws IllegalStateException when the password is missing or wrong
-     */
+    /** Reads the file and decrypts the key. Throws {@link IllegalStateException} for a missing or wrong password. */
     public String read() throws IOException {
         String text = file().getContentAsString(StandardCharsets.UTF_8);
         Matcher matcher = ENCRYPTED.matcher(text);

@@ -28,7 +28,7 @@ final class Catalogue {
         return new Catalogue("variables.txt", false);
     }
 
-    /** @param hasTypes whether the second column is a type */
+    /** Loads a resource. If {@code hasTypes} is set, its second column is a type. */
     private Catalogue(String resource, boolean hasTypes) {
         for (String line : readResource(resource).lines().toList()) {
             if (!line.isBlank() && !line.startsWith("#")) {

@@ -17,12 +17,8 @@ final class ConfFormat {
     private ConfFormat() {}
 
     /**
-     * Parses a file and adds its settings to {@code target}.
-     *
-     * @param file the file name, for error messages
-     * @param onInclude called to read an included file before the next line is parsed
-     * @param errors receives the errors
-     * @param warnings receives warnings about input that is valid but probably unintended
+     * Parses a file and adds its settings to {@code target}. {@code onInclude} reads an included file before the next
+     * line is parsed. Input that is valid but probably unintended causes a warning.
      */
     static void read(
             String file,

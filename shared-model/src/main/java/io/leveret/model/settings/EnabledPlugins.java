@@ -18,11 +18,7 @@ public final class EnabledPlugins {
         return !path.isBlank() ? Path.of(path) : dir.isBlank() ? null : Path.of(dir, "enabled_plugins");
     }
 
-    /**
-     * Reads the plugin names from the file.
-     *
-     * @throws InvalidSettingsException when it is unreadable or malformed
-     */
+    /** Reads the plugin names. Throws {@link InvalidSettingsException} if the file is unreadable or malformed. */
     public static List<String> read(Path file) {
         SettingsReport report = new SettingsReport();
         List<String> plugins = read(file, report);

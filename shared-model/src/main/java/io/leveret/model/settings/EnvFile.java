@@ -10,9 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses {@code rabbitmq-env.conf}, which sets RabbitMQ's environment variables, usually without their prefix. RabbitMQ
- * runs this file in a shell. Leveret supports only assignments with quotes, variables and the {@code hostname} command.
- * Anything else is rejected rather than treated as literal text.
+ * Parses {@code rabbitmq-env.conf}, which sets RabbitMQ's variables, usually without their prefix. RabbitMQ runs it in
+ * a shell, but this supports only assignments with quotes, variables and {@code hostname}, and rejects the rest.
  */
 final class EnvFile {
     private static final String PREFIX = "RABBITMQ_";

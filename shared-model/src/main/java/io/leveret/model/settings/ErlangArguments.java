@@ -9,7 +9,7 @@ final class ErlangArguments {
 
     private ErlangArguments() {}
 
-    /** @param args the environment variable that holds the arguments */
+    /** Reads the arguments in the environment variable {@code args}. */
     static void read(Setting args, SettingMap target, Map<String, String> vars, SettingsReport report) {
         for (String group : BEFORE_FLAG.split(args.value().strip(), -1)) {
             String[] tokens = group.split("\\s+", -1);

@@ -24,11 +24,7 @@ public sealed interface ErlangTerm {
     /** A list. A map is parsed as a list of its key-value pairs. */
     record Sequence(List<ErlangTerm> elements) implements ErlangTerm {}
 
-    /**
-     * Parses a term in the format of {@link #source}.
-     *
-     * @throws IllegalArgumentException if the text is not exactly one term
-     */
+    /** Parses exactly one term in the format of {@link #source}, or throws {@link IllegalArgumentException}. */
     static ErlangTerm parse(String source) {
         try {
             return ErlangTermReader.read(source.strip().replaceFirst("\\.$", "") + " .");

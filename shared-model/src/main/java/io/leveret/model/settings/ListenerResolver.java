@@ -36,10 +36,7 @@ final class ListenerResolver {
         this.report = report;
     }
 
-    /**
-     * Gives precedence to the keys of the management listener that is served, since RabbitMQ's three listeners map to
-     * one admin port. Call before translation.
-     */
+    /** Prefers the keys of the listener that the admin serves (RabbitMQ has three). Call before translation. */
     void preferServedAdminPort() {
         Setting servedPort = settings.get(HTTPS_PORT);
         for (Setting setting : settings.all()) {

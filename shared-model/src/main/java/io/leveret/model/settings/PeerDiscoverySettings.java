@@ -61,11 +61,7 @@ final class PeerDiscoverySettings {
         return setting == null ? "" : setting.value();
     }
 
-    /**
-     * Returns the cluster members that the settings name explicitly.
-     *
-     * @param vars receives the variables that the node uses to discover further members
-     */
+    /** Returns the explicitly named members, and adds the variables that the node needs to discover any others. */
     List<String> members(String localNode, Map<String, String> vars) {
         Setting backend = settings.getOrDefault(BACKEND_KEY, new Setting("", BACKEND_KEY, "classic_config"));
         String name = backend.value().replaceFirst("^rabbit_peer_discovery_", "");
@@ -103,7 +99,7 @@ final class PeerDiscoverySettings {
     private List<String> joinListed(String localNode, Map<String, String> vars) {
         String message = NODES_KEY_PREFIX + "*: this node, " + localNode + ", is not in the list";
         if (nodes.stream().anyMatch(node -> withoutDomain(node).equals(withoutDomain(localNode)))) {
-            // The node is evidently meant to be one of the listed nodes, and would wait for itself.
+            // This node is probably meant to be in the list, and would wait for itself.
             report.errors()
                     .add(message + ". Set RABBITMQ_NODENAME" + (isLongName ? "" : ", or RABBITMQ_USE_LONGNAME=true"));
         } else {

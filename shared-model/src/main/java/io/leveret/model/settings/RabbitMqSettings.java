@@ -80,10 +80,7 @@ public record RabbitMqSettings(Map<String, String> environment, List<String> rem
         return this;
     }
 
-    /**
-     * Returns the variables, skipping the settings that {@link #read} rejects. Used by the CLI, which must be able to
-     * reach a running node while its files are being edited.
-     */
+    /** Returns the variables, skipping invalid settings, so that the CLI works while the files are being edited. */
     public static Map<String, String> readUsable(Map<String, String> env, String host) {
         return collect(env, host, new SettingsReport()).environment();
     }

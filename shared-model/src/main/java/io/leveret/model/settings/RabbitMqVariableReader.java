@@ -32,10 +32,7 @@ final class RabbitMqVariableReader {
         this.report = report;
     }
 
-    /**
-     * Reads all variables. {@code RABBITMQ_DEFAULT_*} overrides the shorter names, which applications also use for
-     * their own login.
-     */
+    /** Reads all variables. {@code RABBITMQ_DEFAULT_*} overrides the short names, which client apps use too. */
     void read() {
         env.keySet().stream()
                 .sorted(Comparator.comparing((String name) -> name.startsWith(PREFIX + "DEFAULT_"))
@@ -166,10 +163,7 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /**
-     * Makes client certificates optional for {@code RABBITMQ_SSL_VERIFY}, like Bitnami's image, the only RabbitMQ 3.13
-     * image that reads it.
-     */
+    /** Makes client certificates optional for {@code RABBITMQ_SSL_VERIFY}, as in Bitnami's image (its only user). */
     private void applyClientCertDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";
         if (firstNonBlank("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {

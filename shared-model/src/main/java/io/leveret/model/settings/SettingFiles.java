@@ -13,10 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Locates and reads RabbitMQ's configuration files, in increasing order of precedence: the main file, the files in
- * {@code conf.d} sorted by name, and {@code advanced.config}.
- */
+/** Reads RabbitMQ's main configuration file, {@code conf.d} by name, and {@code advanced.config}. Later ones win. */
 final class SettingFiles {
     /** Variable for the directory that holds the default files. If unset, only explicitly named files are read. */
     static final String DIR_VARIABLE = "LEVERET_CONFIG_DIR";

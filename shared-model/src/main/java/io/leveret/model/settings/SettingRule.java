@@ -1,10 +1,8 @@
 package io.leveret.model.settings;
 
 /**
- * A catalogue entry that describes the effect of a RabbitMQ setting in Leveret.
- *
- * @param key the setting's key; a trailing asterisk matches any suffix
- * @param detail a Leveret variable or an explanation, depending on the effect
+ * A catalogue entry that describes the effect of a RabbitMQ setting. A trailing asterisk in the key matches any suffix.
+ * Depending on the effect, {@code detail} is a Leveret variable or an explanation.
  */
 record SettingRule(String key, String type, Effect effect, String detail) {
     /** How a setting is handled. The headers of the catalogue resources describe each value. */

@@ -63,7 +63,7 @@ final class SettingsTranslator {
         }
     }
 
-    /** Returns whether a setting is not in the catalogue, which lists only the {@code rabbitmq.conf} STOMP keys. */
+    /** Returns whether a setting is not in the catalogue. For STOMP, it lists only the {@code rabbitmq.conf} keys. */
     private boolean isUncatalogued(Setting setting) {
         return setting.key().matches("(web_)?stomp\\..*")
                 ? catalogue.find(setting.key(), setting.value()) == null

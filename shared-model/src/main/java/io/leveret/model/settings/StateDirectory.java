@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * A directory with the layout of {@code /var/lib/rabbitmq}. It is the default location of a node's cookie, data and pid
- * file.
- */
+/** A directory laid out like {@code /var/lib/rabbitmq}: the default location of the cookie, data and pid file. */
 final class StateDirectory {
     static final String VARIABLE = "LEVERET_STATE_DIR";
     private static final String DATA_VARIABLE = "LEVERET_DATA";

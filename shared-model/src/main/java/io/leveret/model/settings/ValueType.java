@@ -38,11 +38,7 @@ final class ValueType {
 
     private ValueType() {}
 
-    /**
-     * Converts a value to the format of Leveret's variables.
-     *
-     * @throws IllegalArgumentException if the value is not of this type; the message is meant to follow the key
-     */
+    /** Converts a value to Leveret's format, or throws an {@link IllegalArgumentException} that omits the key. */
     static String convert(String type, String value) {
         if (type.startsWith("{")) {
             List<String> allowed = List.of(type.substring(1, type.length() - 1).split(","));

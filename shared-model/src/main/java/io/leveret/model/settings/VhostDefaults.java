@@ -21,9 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator policies, limits and users applied to new vhosts: {@code default_policies}, {@code default_limits} and
- * {@code default_users}. Each entry has a name, several keys and a vhost pattern. Deterministic. Thread-safe once
- * parsed.
+ * The operator policies, limits and users for new vhosts: {@code default_policies}, {@code default_limits} and
+ * {@code default_users}. Each entry has a name, keys and a vhost pattern. Deterministic. Thread-safe once parsed.
  */
 public final class VhostDefaults {
     /** The variable that holds these settings, as lines in {@code rabbitmq.conf} format. */
@@ -93,7 +92,7 @@ public final class VhostDefaults {
         return defaults;
     }
 
-    /** @throws IllegalArgumentException if the setting is invalid; the message is meant to follow the key */
+    /** @throws IllegalArgumentException if the setting is invalid; the caller adds the key to the message */
     void put(String key, String value) {
         String kind = ATTRIBUTES_BY_KIND.keySet().stream()
                 .filter(prefix -> key.startsWith(prefix + "."))

@@ -50,10 +50,8 @@ public record TimelineEntry(
     }
 
     /**
-     * The originator of an entry.
-     *
-     * @param user empty for the cluster itself
-     * @param node the node that recorded the entry; empty for a row that exists only in an admin
+     * The originator of an entry. {@code user} is empty for the cluster itself. {@code node} recorded the entry, and is
+     * empty for a row that exists only in an admin.
      */
     public record Author(String user, String via, String node) {
         public static final String PAGE = "page";
@@ -74,11 +72,8 @@ public record TimelineEntry(
     }
 
     /**
-     * The operation and the object that it applies to.
-     *
-     * @param verb such as "save", or the lower-case name of a {@link ClusterEvent}
-     * @param kind such as "policy" or "node"
-     * @param vhost empty for a cluster-wide object
+     * An operation and its object. The verb is a word such as "save", or the lower-case name of a {@link ClusterEvent}.
+     * The kind is a word such as "policy" or "node". The vhost is empty for a cluster-wide object.
      */
     public record Action(String verb, String kind, String vhost, String name) {
         private static final int MAX_KEYWORD_CHARS = 100;

@@ -5,10 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A page of entries in the order in which one node received them, for clients that keep a copy.
- *
- * @param cluster the id of the node's cluster
- * @param next the cursor for the next page. It is valid only for the same process; any other starts from the beginning
+ * A page of entries in the order in which one node received them, for clients that keep a copy. {@code cluster} is the
+ * cluster's id. The cursor {@code next} is valid only for the same process; any other starts from the beginning.
  */
 public record TimelinePage(
         String cluster,

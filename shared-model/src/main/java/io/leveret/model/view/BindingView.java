@@ -39,10 +39,7 @@ public record BindingView(
         return encode(routingKey) + HASH_SEPARATOR + hash(arguments);
     }
 
-    /**
-     * Returns whether a path segment, decoded once, identifies this binding. Clients send either the key from the JSON,
-     * or the key with an unencoded routing key.
-     */
+    /** Returns whether a decoded path segment is this binding's key, in which the routing key may be unencoded. */
     public boolean isNamedBy(String segment) {
         if (segment.equals(propertiesKey) || (arguments.isEmpty() && segment.equals(routingKey))) {
             return true;

@@ -1,11 +1,8 @@
 package io.leveret.model.view;
 
 /**
- * Counts of the shovels, federation links or migration bridges of a node or the cluster.
- *
- * @param kind {@code shovel}, {@code federation} or {@code migration}
- * @param down the number whose last attempt failed
- * @param blocked the number that are running, but whose target is not accepting messages
+ * Counts of one kind of bridge ({@code shovel}, {@code federation} or {@code migration}) on a node or in the cluster. A
+ * bridge is down if its last attempt failed, and blocked if it runs but its target accepts no messages.
  */
 public record BridgeSummary(String kind, int total, int down, int blocked) {
     public BridgeSummary plus(BridgeSummary other) {

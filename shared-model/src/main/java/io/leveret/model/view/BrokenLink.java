@@ -1,6 +1,6 @@
 package io.leveret.model.view;
 
-/** Two running nodes that cannot reach each other. A failure in one direction is enough, so the order of the nodes has no meaning. */
+/** Two running nodes that cannot reach each other, in one or both directions. Their order has no meaning. */
 public record BrokenLink(String node, String peer, String cause) {
     /** The cause reported when no port has been probed. */
     public static final String LINK_DOWN = "their link is down, or keeps breaking";

@@ -43,6 +43,5 @@ public record ChannelView(
     /** The counters of the channel's publishes to one exchange. */
     public record Publishing(ExchangeReference exchange, MessageStats stats) {}
 
-    /** Identifies an exchange. */
     public record ExchangeReference(String name, String vhost) {}
 }

@@ -24,10 +24,8 @@ public record ConsumerView(
         Map<String, Object> arguments,
         @JsonProperty("consumer_timeout") @Nullable Long timeoutMillis) {
 
-    /** The queue that the consumer consumes from. */
     public record QueueReference(String name, String vhost) {}
 
-    /** The consumer's channel. */
     public record ChannelReference(
             String name,
             int number,

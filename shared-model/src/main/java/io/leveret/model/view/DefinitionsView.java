@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An export of all definitions. A single-vhost export omits users, vhosts, permissions and global parameters, and its
- * objects have no vhost field.
- */
+/** Exported definitions. A vhost's export omits users, vhosts, permissions, global parameters and vhost fields. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DefinitionsView(
         @JsonProperty("rabbit_version") String rabbitVersion,
@@ -36,7 +33,6 @@ public record DefinitionsView(
             @JsonProperty("default_queue_type") @Nullable String defaultQueueType,
             VhostView.@Nullable Metadata metadata) {}
 
-    /** An exported queue. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedQueue(
             String name,
@@ -45,7 +41,6 @@ public record DefinitionsView(
             @JsonProperty("auto_delete") boolean isAutoDelete,
             Map<String, Object> arguments) {}
 
-    /** An exported exchange. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedExchange(
             String name,
@@ -56,7 +51,6 @@ public record DefinitionsView(
             @JsonProperty("internal") boolean isInternal,
             Map<String, Object> arguments) {}
 
-    /** An exported binding. */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record ExportedBinding(
             String source,

@@ -4,13 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Counts of the login attempts on a node.
- *
- * @param address absent in rows by protocol
- * @param user absent in rows by protocol
- * @param protocol {@code amqp091} or {@code http}
- */
+/** Login attempts on a node over {@code amqp091} or {@code http}. Rows by protocol have no address or user. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LoginAttemptsView(
         @JsonProperty("remote_address") @Nullable String address,

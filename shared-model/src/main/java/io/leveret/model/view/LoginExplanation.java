@@ -5,10 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains how one node evaluates a login, bypassing its cache. It contains no password or token.
- *
- * @param steps the backends that were queried, in order
- * @param user null if the login is refused
+ * Explains how one node evaluates a login, bypassing its cache. It contains no password or token. The steps are the
+ * backends that were queried, in order. {@code user} is null if the login is refused.
  */
 public record LoginExplanation(
         String node, List<Step> steps, @Nullable User user) {

@@ -7,11 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The recent metric history of one object, for charts.
- *
- * @param figures one value per interval for each metric, oldest first; null where unknown. The last interval ends now.
- */
+/** An object's recent metrics for charts: one value per interval up to now, oldest first, and null where unknown. */
 public record MetricHistoryView(Map<String, List<@Nullable Double>> figures) {
     /** The kinds of objects for which nodes keep a history. */
     public enum Kind {

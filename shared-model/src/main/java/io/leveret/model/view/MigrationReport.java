@@ -8,11 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a migration step, or of its dry run.
  *
- * @param messages the number of messages queued in the other cluster; null if only a definitions file was given, or its
- *     statistics are off
+ * @param messages the number queued in the other cluster; null for a definitions file, or if its statistics are off
  * @param bytes the total size of their bodies
- * @param diskFree the lowest free disk space among this cluster's nodes, in bytes; each replica of a queue needs its
- *     own space
+ * @param diskFree the fewest free bytes on any node of this cluster; each replica of a queue needs its own space
  * @param test the outcome of the test message; null if none was sent
  * @param empty true if a finish has verified that the old cluster is empty. Release 0.3.0 does not verify this
  * @param left after a forced finish, what may remain in the old cluster

@@ -38,8 +38,7 @@ public record MigrationView(
      * @param perSecond the rate at which that number is falling; null if it is not
      * @param secondsLeft the estimated time until the source queue is empty
      * @param moved the number of messages moved since the queue's current leader started the transfer
-     * @param state {@code waiting} for consumers, {@code moving}, {@code blocked} by its target, {@code starting} or
-     *     {@code error}
+     * @param state "waiting" for consumers, "moving", "blocked" by its target, "starting" or "error"
      * @param reason explains an error, a block or an unknown length
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)

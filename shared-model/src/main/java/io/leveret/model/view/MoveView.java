@@ -7,9 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a message move.
+ * The progress of a message move that {@code node} performs.
  *
- * @param node the node that performs the move
  * @param reason why the move is waiting, has failed, or has ended early
  * @param total the number of messages to move, as counted at the start
  * @param moved the number of messages that have left the queue

@@ -9,21 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the cluster, running or not.
+ * A node of the cluster, running or not. The fields from {@code role} to {@code mirrors}, and {@code setAside}, are
+ * Leveret extensions. The role and the set-aside summary are null if unknown, and the zone is null if it has none.
  *
  * @param type always {@code disc}
  * @param partitions running nodes that this node cannot reach
- * @param role Leveret extension: null if it is not known
- * @param zone Leveret extension: null if it has none
- * @param version Leveret extension: its version
- * @param isRaftLeader Leveret extension: whether it is the Raft leader of the metadata
- * @param isPaused Leveret extension: whether it is paused, because it has no majority
- * @param leaders Leveret extension: the number of queues that it leads
- * @param mirrors Leveret extension: the number of queues that it mirrors
+ * @param isPaused whether it is paused, because it has no majority
+ * @param leaders the number of queues that it leads
+ * @param mirrors the number of queues that it mirrors
  * @param counters counters since the start of the node; the HTTP API inlines them among the statistics
  * @param memory memory usage in bytes, by category; the HTTP API shows it on request
  * @param isDrained whether it is in maintenance
- * @param setAside Leveret extension: the messages that it has set aside; null if that is not known
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeView(

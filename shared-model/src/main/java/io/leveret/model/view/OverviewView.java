@@ -7,12 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An overview of the cluster, as seen by the responding node.
+ * An overview of the cluster, as seen by the responding {@code node}.
  *
  * @param compatibleVersion the version of RabbitMQ that Leveret is compatible with; tools check it
- * @param churnRates the numbers of opened and closed connections and channels, and of declared, created and deleted
- *     queues
- * @param node the responding node
+ * @param churnRates counts of opened and closed connections and channels, and declared, created and deleted queues
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record OverviewView(
@@ -37,7 +35,6 @@ public record OverviewView(
         List<ListenerView> listeners,
         List<Object> contexts) {
 
-    /** The number of messages in the cluster. */
     public record QueueTotals(
             long messages,
             @JsonProperty("messages_details") Rate messagesRate,
@@ -46,6 +43,5 @@ public record OverviewView(
             @JsonProperty("messages_unacknowledged") long unacked,
             @JsonProperty("messages_unacknowledged_details") Rate unackedRate) {}
 
-    /** The number of objects of each kind. */
     public record ObjectTotals(int connections, int channels, int exchanges, int queues, int consumers) {}
 }

@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parameter of a vhost, such as a shovel's definition.
- *
- * @param author the user whose permissions it runs with; present only in exports. RabbitMQ's import ignores it
+ * A parameter of a vhost, such as a shovel's definition. It runs with the permissions of {@code author}, which is
+ * present only in exports, and which RabbitMQ's import ignores.
  */
 public record ParameterView(
         Object value,

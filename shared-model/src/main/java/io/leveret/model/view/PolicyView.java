@@ -5,11 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A policy, or an operator policy.
- *
- * @param error Leveret extension: why the policy does not apply as intended; absent if there is no problem
- */
+/** A policy or an operator policy. {@code error}, a Leveret extension, is set if it does not apply as intended. */
 public record PolicyView(
         String vhost,
         String name,

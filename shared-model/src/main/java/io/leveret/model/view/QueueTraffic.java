@@ -3,12 +3,7 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
-/**
- * The sources and destinations of a queue's messages, as counted by the open channels.
- *
- * @param incoming the publishes by exchange
- * @param deliveries the deliveries by channel
- */
+/** A queue's publishes by exchange and its deliveries by channel, as counted by the open channels. */
 public record QueueTraffic(List<ChannelView.Publishing> incoming, List<Deliveries> deliveries) {
     /** The counters of one channel for the queue. */
     public record Deliveries(

@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type {@code classic} or {@code quorum}
  * @param leader the node of the leader, or of the last leader when there is none
- * @param state {@code running}, {@code idle}, {@code flow}, {@code syncing}, {@code down} (no leader that can serve it)
- *     or {@code stopped}
+ * @param state "running", "idle", "flow", "syncing", "down" (no leader that can serve it) or "stopped"
  * @param mirrors running mirrors, the oldest first; absent when no policy mirrors the queue
  * @param syncedMirrors the mirrors in the in-sync set; absent whenever {@code mirrors} is absent
  * @param recoverableMirrors mirrors that could become the leader, running or not; null when the queue is not mirrored
  * @param exclusiveOwner the connection that owns an exclusive queue
  * @param syncMessages messages that the running synchronisation has copied; absent when none is running
- * @param storage {@code mode} (default or lazy), {@code len} (ready messages) and the average rates of messages per
- *     second
+ * @param storage {@code mode} (default or lazy), {@code len} (ready messages) and the average message rates
  * @param consumerDetails only in the response for a single queue
  * @param replication Leveret extension
  */

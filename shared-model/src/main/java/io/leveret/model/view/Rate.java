@@ -7,12 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@code …_details} object that accompanies a counter.
- *
- * @param rate the current change per second
- * @param samples earlier values, if the client requested them
- */
+/** A counter's {@code …_details} object: its current change per second, and earlier values if requested. */
 public record Rate(double rate, @Nullable Samples samples) {
     public static final Rate ZERO = new Rate(0.0);
 

@@ -7,22 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica of a queue, as a Leveret extension of the queue view. The leader is listed first, then the mirrors from
- * oldest to newest.
+ * A replica of a queue (a Leveret extension). The leader is listed first, then the mirrors from oldest to newest.
  *
- * @param node the node that holds the replica
  * @param role {@code leader} or {@code mirror}
- * @param state {@code leader}, {@code in sync}, {@code syncing}, {@code paused}, {@code lagging},
- *     {@code not synchronised}, {@code down} (its node is not running) or {@code broken} (out of service after a
- *     failure)
+ * @param state a {@link State}. "down" means that its node is not running, and "broken" that the replica has failed
  * @param isInSync whether confirms wait for this replica
  * @param isRunning whether the node is running
- * @param behind the number of messages that this replica lacks, estimated for the leader of an incomplete queue; absent
- *     if unknown
+ * @param behind the number of messages it lacks, estimated for the leader of an incomplete queue; absent if unknown
  * @param sync the progress of a running or paused synchronisation; absent if there is none
  * @param downSince when the node went down, in milliseconds since the epoch; absent while it is running
- * @param reason why the replica is broken, paused or lagging, or which messages it lost to disk corruption; absent
- *     otherwise
+ * @param reason why it is broken, paused or lagging, or which messages it lost to disk corruption; absent otherwise
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReplicaView(
@@ -62,14 +56,7 @@ public record ReplicaView(
         private State() {}
     }
 
-    /**
-     * The progress of a synchronisation.
-     *
-     * @param messagesDone the number of copied messages
-     * @param messagesTotal the number of messages to copy in total
-     * @param bytesLeft the number of bytes that remain to be copied
-     * @param bytesPerSecond the current speed
-     */
+    /** The progress of a synchronisation. */
     public record SyncView(
             @JsonProperty("messages_done") long messagesDone,
             @JsonProperty("messages_total") long messagesTotal,

@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replication state of a queue, as a Leveret extension of the queue view.
+ * The replication state of a queue under its current leader, as a Leveret extension of the queue view.
  *
- * @param epoch the epoch of the current leader
  * @param isLeaderOpen whether the leader has loaded its messages and serves clients
  * @param abandoned the number of replicas that may have messages which the leader lacks
  * @param messagesOn the absent nodes that hold abandoned replicas; if there are any, the queue is incomplete

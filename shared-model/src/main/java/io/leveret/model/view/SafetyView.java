@@ -7,12 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A node's safety verdict for a queue. The values are strings, so that later releases can add new ones.
+ * A queue's {@link Verdict} and {@link SafetyReason}, as strings so that later releases can add new values.
  *
- * @param verdict a {@link Verdict}
- * @param reason a {@link SafetyReason}
- * @param ifLost the {@link Effect} of losing each running node, provided that a majority remains; nodes with no effect
- *     are omitted
+ * @param ifLost the {@link Effect}, if any, of losing each running node, provided that a majority remains
  * @param needsSync whether a mirror will lack the backlog until an operator synchronises it
  */
 public record SafetyView(

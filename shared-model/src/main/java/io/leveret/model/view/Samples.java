@@ -4,19 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The values of a metric, sampled at regular intervals.
- *
- * @param newestMillis the time of the first value, in milliseconds since the epoch
- * @param everyMillis the sampling interval
- * @param values at least one, the newest first
- */
+/** One or more samples of a metric at a fixed interval, going back from the epoch time {@code newestMillis}. */
 public record Samples(long newestMillis, long everyMillis, List<Long> values) {
     public Samples {
         values = List.copyOf(values);
     }
 
-    /** The mean of the values. */
     public double average() {
         return values.stream().mapToLong(Long::longValue).average().orElse(0);
     }

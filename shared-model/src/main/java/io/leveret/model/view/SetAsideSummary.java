@@ -2,11 +2,7 @@ package io.leveret.model.view;
 
 import java.util.List;
 
-/**
- * A summary of the messages that one node has set aside.
- *
- * @param first the oldest entries, at most {@link #NAMED_MAX}
- */
+/** A summary of the messages that one node has set aside, with at most {@link #NAMED_MAX} of the oldest entries. */
 public record SetAsideSummary(int queues, long messages, List<SetAsideView> first) {
     public static final int NAMED_MAX = 10;
 

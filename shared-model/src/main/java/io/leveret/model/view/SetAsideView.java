@@ -3,12 +3,7 @@ package io.leveret.model.view;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The messages of one queue that a node has set aside.
- *
- * @param vhost null, like {@code name}, if the queue is unknown
- * @param since when they were set aside, in ISO 8601
- */
+/** One queue's set-aside messages. Vhost and name are null if unknown, and {@code since} is an ISO 8601 time. */
 public record SetAsideView(
         String id,
         @Nullable String vhost,

@@ -5,21 +5,20 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shovel, with RabbitMQ's fields and some Leveret extensions.
+ * A shovel, with RabbitMQ's fields. Those from {@code reason} on are Leveret extensions.
  *
  * @param node the node that runs it; null when none does
  * @param timestamp when the state last changed, in UTC
  * @param type {@code dynamic}, or {@code static} when it comes from the configuration of a node
  * @param state {@code starting}, {@code running}, {@code terminated} after a failure, or {@code paused}
- * @param blockedStatus {@code running}, or {@code blocked} while the target accepts no publishes; null when it is not
- *     running
- * @param reason Leveret extension: why it is not running
- * @param moved Leveret extension: the messages that this node has moved
- * @param movedAt Leveret extension: when the last message was moved, in UTC
- * @param unroutable Leveret extension: the messages that the target routed to no queue
- * @param waiting Leveret extension: for the link of a passive cluster, the messages that it has not moved yet
- * @param lagSeconds Leveret extension: for such a link, the time since it was last fully caught up
- * @param definedIn Leveret extension: the file and the node of a static shovel; null for a dynamic one
+ * @param blockedStatus {@code running}, or {@code blocked} while the target accepts no publishes; null if not running
+ * @param reason why it is not running
+ * @param moved the number of messages that this node has moved
+ * @param movedAt when the last message was moved, in UTC
+ * @param unroutable the number of messages that the target routed to no queue
+ * @param waiting for the link of a passive cluster, the number of messages that it has not moved yet
+ * @param lagSeconds for such a link, the time since it was last fully caught up
+ * @param definedIn the file and the node of a static shovel; null for a dynamic one
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ShovelView(

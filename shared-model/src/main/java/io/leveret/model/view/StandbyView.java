@@ -8,15 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A vhost that is replicated between an active and a passive cluster.
  *
- * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks an active vhost's
- *     publishers
+ * @param role {@link #ACTIVE}, {@link #PASSIVE}, or {@code yielding} while a switchover blocks its publishers
  * @param source the URIs of the other cluster, without user and password
  * @param link null unless the vhost is passive
  * @param queues only in the response for a single passive vhost
  * @param followers the passive clusters that are or were recently in contact; null if the vhost is passive
  * @param warning set if the vhost is also active in the other cluster
- * @param setAside the number of messages that the link has set aside on running nodes for an operator to review; null
- *     if none
+ * @param setAside the number of messages that the link has set aside on running nodes; null if none
  * @param promoted true if the vhost became active by a promotion rather than a switchover; otherwise null
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -6,11 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the newest messages of a queue.
- *
- * @param id stable across responses and leader changes
- * @param state {@code ready}, {@code unacked} or {@code gone}
- * @param content null if it is only on disk, and was not read
+ * One of the newest messages of a queue, in state {@code ready}, {@code unacked} or {@code gone}. Its id is stable
+ * across responses and leader changes. {@code content} is null if it is only on disk, and was not read.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TailedMessage(
@@ -18,12 +15,7 @@ public record TailedMessage(
         String state,
         @JsonProperty("payload_bytes") long payloadBytes,
         @Nullable Content content) {
-    /**
-     * The message as it was published.
-     *
-     * @param payload the payload, which may be truncated
-     * @param payloadEncoding {@code string} or {@code base64}
-     */
+    /** The message as published. The payload may be truncated, and its encoding is {@code string} or {@code base64}. */
     public record Content(
             String exchange,
             @JsonProperty("routing_key") String routingKey,

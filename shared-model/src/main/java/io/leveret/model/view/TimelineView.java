@@ -48,11 +48,7 @@ public record TimelineView(
                 entry.queues());
     }
 
-    /**
-     * Parses the query parameter {@code last}.
-     *
-     * @throws IllegalArgumentException with a user-facing message, if the value is invalid
-     */
+    /** Parses the query parameter {@code last}, or throws a user-facing {@link IllegalArgumentException}. */
     public static int last(String text) {
         if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > LAST_MAX) {
             throw new IllegalArgumentException("'last' must be a number from 1 to " + LAST_MAX);

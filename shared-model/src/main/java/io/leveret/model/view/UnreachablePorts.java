@@ -3,11 +3,7 @@ package io.leveret.model.view;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The inter-node ports of one node that another node cannot reach for the same reason.
- *
- * @param from the node that attempted to connect
- */
+/** The inter-node ports of node {@code to} that node {@code from} cannot reach, all for the same reason. */
 public record UnreachablePorts(String from, String to, String host, List<Port> ports, String reason) {
     /** One port. {@code protocol} is {@code link}, {@code Raft}, {@code Hazelcast} or {@code control API}. */
     public record Port(String protocol, int port) {}

@@ -3,12 +3,7 @@ package io.leveret.model.view;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The time range and interval for which a client requests {@link Samples}.
- *
- * @param ageSeconds the age of the oldest sample
- * @param everySeconds the sampling interval
- */
+/** The {@link Samples} that a client requests, given as the age of the oldest one and the sampling interval. */
 public record Window(int ageSeconds, int everySeconds) {
     /** Maximum number of samples. RabbitMQ's management UI requests at most 60. */
     private static final int MAX_SAMPLES = 1_000;
@@ -51,11 +46,7 @@ public record Window(int ageSeconds, int everySeconds) {
         }
     }
 
-    /**
-     * Parses the window from query parameters. Returns null unless both are present.
-     *
-     * @throws IllegalArgumentException if a parameter is not an integer or is out of range
-     */
+    /** Parses the window, or throws {@link IllegalArgumentException}. Returns null if either parameter is absent. */
     public static @Nullable Window in(Map<String, String> query, Figures group) {
         String age = query.get(group.age());
         String interval = query.get(group.interval());

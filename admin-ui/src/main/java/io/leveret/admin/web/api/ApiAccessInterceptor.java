@@ -27,10 +27,8 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Authenticates every request to the HTTP API, and checks the user's tags and access to the vhost.
- *
- * <p>It runs after the handler is selected, because clients expect 404 for an unknown path and 405 for a wrong method
- * even without credentials. A denied request gets 401, and a cross-site change gets 403.
+ * Authenticates every HTTP API request, and checks the user's tags and vhost access. A denied request gets 401, and a
+ * cross-site change 403. Runs after handler selection, as clients expect 404 and 405 even without credentials.
  */
 @Component
 public class ApiAccessInterceptor implements HandlerInterceptor {
@@ -114,7 +112,7 @@ public class ApiAccessInterceptor implements HandlerInterceptor {
                 return new Credentials(pair.substring(0, colon), pair.substring(colon + 1), peer);
             }
         } catch (IllegalArgumentException e) {
-            // The exception below covers this case and a missing colon.
+            // Invalid base64 is reported below, like a missing colon.
         }
         throw new ApiException(400, "bad_request", "invalid Authorization header (expected base64 of name:password)");
     }

@@ -19,10 +19,7 @@ import org.springframework.web.method.annotation.MethodArgumentTypeMismatchExcep
 import org.springframework.web.multipart.MaxUploadSizeExceededException;
 import org.springframework.web.multipart.MultipartException;
 
-/**
- * Maps HTTP API exceptions to a status and {@code {"error":…,"reason":…}}. {@code PageErrorHandler} does the same for
- * pages.
- */
+/** Maps HTTP API exceptions to a status and a JSON error with a reason. See {@code PageErrorHandler} for pages. */
 @RestControllerAdvice(annotations = Api.class)
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class ApiErrorHandler {

@@ -32,7 +32,6 @@ public final class ApiException extends RuntimeException {
         return value.orElseThrow(ApiException::notFound);
     }
 
-    /** Adds a response header. */
     public ApiException withHeader(String name, String value) {
         headers.put(name, value);
         return this;

@@ -8,10 +8,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/**
- * Serves the {@code rabbitmqadmin} script at the same URL as RabbitMQ. It requires no login, because setup scripts
- * download it before they have created a user.
- */
+/** Serves {@code rabbitmqadmin} at RabbitMQ's URL. Needs no login, as setup scripts fetch it before creating users. */
 @Controller
 class CommandLineDownload {
     @GetMapping({"/cli", "/cli/", "/cli/index.html"})

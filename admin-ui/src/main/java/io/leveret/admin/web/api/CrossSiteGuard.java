@@ -5,9 +5,8 @@ import java.util.Set;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Rejects cross-site changes. A browser that has cached a password for the HTTP API adds it to every request, including
- * forms submitted by other sites. Browsers report a request's origin in headers. Programs such as curl do not, and are
- * always accepted.
+ * Rejects cross-site changes, because a browser adds a cached API password even to forms submitted by other sites.
+ * Browsers report a request's origin in headers. Programs such as curl do not, and are always accepted.
  */
 final class CrossSiteGuard {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -22,7 +21,7 @@ final class CrossSiteGuard {
         }
     }
 
-    /** Older browsers, and all browsers on plain HTTP, send only {@code PublishId}. */
+    /** Older browsers, and all browsers on plain HTTP, send only the Origin header. */
     private static boolean isCrossSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null) {

@@ -29,11 +29,7 @@ public final class JsonBody {
         return parse(body, "not_json", null);
     }
 
-    /**
-     * Parses a large object that is only forwarded. List elements are kept as raw JSON, which takes far less memory.
-     *
-     * @param errorPrefix the prefix of the error reason if the body is not valid JSON
-     */
+    /** Parses a large object that is only forwarded. List elements remain raw JSON, which takes far less memory. */
     public static JsonBody withRawElements(byte @Nullable [] body, String errorPrefix) {
         return parse(body, errorPrefix, element -> new RawValue(Json.serialize(element)));
     }
@@ -64,10 +60,7 @@ public final class JsonBody {
         return new JsonBody(fields);
     }
 
-    /**
-     * Rejects the body, naming the keys, if any of them is missing or null. A script whose lookup failed often sends
-     * null, which must not be stored as an empty value.
-     */
+    /** Rejects missing or null keys. Scripts often send null after a failed lookup, which must not be stored. */
     public JsonBody require(String... keys) {
         List<String> missing = new ArrayList<>();
         for (String key : keys) {

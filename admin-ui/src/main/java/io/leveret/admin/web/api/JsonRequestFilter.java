@@ -20,13 +20,11 @@ import org.springframework.http.MediaType;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Treats every HTTP API request body as JSON, regardless of its content type. {@code curl -d} declares a form, and
- * Spring would corrupt the body by rebuilding it from the decoded parameters. Only definitions can be uploaded as a
- * multipart form.
+ * Treats every HTTP API request body as JSON, except multipart uploads of definitions. {@code curl -d} declares a form,
+ * and Spring would corrupt the body by rebuilding it from the decoded parameters.
  *
- * <p>Bound: a body has at most {@value #MAX_BODY_BYTES} bytes, or {@value #MAX_DEFINITIONS_BYTES} for definitions. Only
- * handlers read bodies, so {@link ApiAccessInterceptor} has authenticated the request before it reserves memory from
- * {@link RequestBodyLimiter}.
+ * <p>Bound: {@value #MAX_BODY_BYTES} bytes per body, or {@value #MAX_DEFINITIONS_BYTES} for definitions. Only handlers
+ * read bodies, so a request is authenticated before it reserves memory from {@link RequestBodyLimiter}.
  */
 public final class JsonRequestFilter extends OncePerRequestFilter {
     static final int MAX_BODY_BYTES = 20 << 20;

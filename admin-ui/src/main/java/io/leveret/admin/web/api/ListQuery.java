@@ -21,11 +21,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The query parameters of a list request: {@code sort}, {@code sort_reverse} and {@code columns}. With {@code page}
- * there are also {@code page_size} (100 by default, at most 500), {@code name} and {@code use_regex}. Without
- * {@code page} the whole list is returned.
- *
- * @param page the 1-based page number, or 0 for the whole list
+ * The query parameters of a list request: {@code sort}, {@code sort_reverse}, {@code columns} and the 1-based
+ * {@code page} (0 if absent, for the whole list). {@code page_size} (100 by default, at most 500), {@code name} and
+ * {@code use_regex} apply only with a page.
  */
 public record ListQuery(
         int page,
@@ -83,10 +81,7 @@ public record ListQuery(
         return columns.isEmpty() ? view : project(Json.toTree(view), columns);
     }
 
-    /**
-     * Returns the requested list or page. Only the returned rows are converted to trees, which saves time on long
-     * lists.
-     */
+    /** Returns the requested list or page. To save time, only the returned rows are converted to trees. */
     public <T> Object apply(List<T> views) {
         if (page == 0 && sort == null && columns.isEmpty() && !isReverse) {
             return views;
@@ -168,7 +163,6 @@ public record ListQuery(
         return array;
     }
 
-    /** Returns the rows whose name matches the filter. */
     private <T> List<T> filterByName(List<T> views) {
         String lowerCaseName = name.toLowerCase(Locale.ROOT);
         try {

@@ -8,10 +8,8 @@ import java.util.stream.Stream;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * An HTTP API operation, parsed from one line of {@code api.txt}. That file documents the notation.
- *
- * @param topic the heading above the line
- * @param path the path, starting with {@code /api}
+ * An HTTP API operation, parsed from one line of {@code api.txt}, which documents the notation. The topic is the
+ * heading above the line, and the path starts with {@code /api}.
  */
 public record Operation(
         String topic, String method, String path, String summary, String request, String response, List<String> query) {

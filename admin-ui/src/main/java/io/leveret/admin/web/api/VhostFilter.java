@@ -8,7 +8,6 @@ import java.util.function.Predicate;
 public final class VhostFilter {
     private VhostFilter() {}
 
-    /** Returns the elements whose vhost the user may see. */
     public static <T> List<T> filter(List<T> elements, Function<T, String> vhostOf, Predicate<String> maySee) {
         return elements.stream()
                 .filter(element -> maySee.test(vhostOf.apply(element)))

@@ -9,21 +9,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A time-series line chart, drawn as an SVG of 560 by 160 units.
+ * A time-series line chart, drawn as an SVG of 560 by 160 units. Lines differ by colour and dash pattern.
  *
- * @param lines the lines, which differ by colour and dash pattern
  * @param grid the vertical positions of the horizontal grid lines, from the bottom
  * @param top the value at the highest grid line
  */
 public record Chart(
         String id, String title, List<Line> lines, List<String> grid, String middle, String top, Times times) {
 
-    /**
-     * A line of the chart.
-     *
-     * @param segments lists of points; a gap in time starts a new one
-     * @param now the latest value, with its unit
-     */
+    /** A line of the chart: its points, split into segments at gaps in time, and its latest value with the unit. */
     public record Line(String name, String css, List<String> segments, String now) {}
 
     /** The labels of the time axis. */

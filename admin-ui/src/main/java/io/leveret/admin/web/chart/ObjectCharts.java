@@ -18,10 +18,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The charts on an object's detail page. The nodes store the samples, so every admin shows the same data.
- *
- * @param span the selected element of {@link #spans}
- * @param problem the error message if the charts are unavailable; otherwise empty
+ * The charts on an object's detail page, for one of the {@link #spans}. The nodes store the samples, so every admin
+ * shows the same data. {@code problem} is the error message if the charts are unavailable, or else empty.
  */
 public record ObjectCharts(List<Chart> charts, String span, String problem) {
     private static final String ONE_MINUTE = "1 minute";
@@ -106,10 +104,8 @@ public record ObjectCharts(List<Chart> charts, String span, String problem) {
     }
 
     /**
-     * Fetches the charts from the nodes. The caller must have checked access. A failure does not affect the rest of the
-     * page.
-     *
-     * @param vhost empty for an object that is not scoped to a vhost
+     * Fetches the charts from the nodes. The vhost is empty for a cluster-wide object. The caller must have checked
+     * access. A failure does not affect the rest of the page.
      */
     public static ObjectCharts of(BrokerQueries queries, PageFrame frame, Kind kind, String vhost, String name) {
         String span = AXES_BY_SPAN.containsKey(frame.query().value("span"))

@@ -20,11 +20,7 @@ public record ArgumentEditor(List<Group> groups) {
         }
     }
 
-    /**
-     * A button that adds a row.
-     *
-     * @param help the text displayed below the row
-     */
+    /** A button that adds a row, and the help text to display below that row. */
     public record Hint(String text, DefinitionRow row, String help) {
         /** Creates a hint that adds an empty numeric row. */
         public static Hint number(String text, String key, String help) {
@@ -37,10 +33,7 @@ public record ArgumentEditor(List<Group> groups) {
         }
     }
 
-    /**
-     * Returns the rows up to the last non-empty one, plus a blank row. A known key whose type was left as String gets
-     * its proper type.
-     */
+    /** Returns the rows up to the last non-empty one, plus a blank row. Infers the types of known keys. */
     public List<DefinitionRow> rows(SubmittedForm form) {
         List<DefinitionRow> rows = new ArrayList<>();
         for (int i = 1; i <= MAX_ROWS; i++) {
@@ -99,11 +92,7 @@ public record ArgumentEditor(List<Group> groups) {
         return new SubmittedForm(form.name(), fields, focusField, "");
     }
 
-    /**
-     * Parses the rows into arguments.
-     *
-     * @throws InvalidFormFieldException if a row is invalid
-     */
+    /** Parses the rows into arguments. Throws {@link InvalidFormFieldException} if a row is invalid. */
     public Map<String, Object> parse(SubmittedForm form) {
         Map<String, Object> arguments = new LinkedHashMap<>();
         List<DefinitionRow> rows = rows(form);

@@ -7,10 +7,7 @@ import org.springframework.web.servlet.FlashMap;
 import org.springframework.web.servlet.support.SessionFlashMapManager;
 import org.springframework.web.util.UriUtils;
 
-/**
- * A session-based flash map manager that supports redirect paths with an encoded slash. Spring stores the decoded path,
- * so the request path is decoded before the comparison.
- */
+/** Decodes the request path before matching it with Spring's decoded target path, to support encoded slashes. */
 final class DecodingFlashMapManager extends SessionFlashMapManager {
     @Override
     protected boolean isFlashMapForRequest(FlashMap flashMap, HttpServletRequest request) {

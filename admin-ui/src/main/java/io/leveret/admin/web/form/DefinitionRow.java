@@ -8,11 +8,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A form row of a policy definition or argument list: a key, a value as text, and the value's type.
- *
- * @param error the validation error; empty if the row is valid
- */
+/** A form row of a policy definition or argument list. {@code error} is empty if the row is valid. */
 public record DefinitionRow(String key, String value, Type type, String error) {
 
     public enum Type {

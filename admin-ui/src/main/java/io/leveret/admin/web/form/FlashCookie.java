@@ -21,9 +21,8 @@ import org.springframework.web.servlet.FlashMapManager;
 import org.springframework.web.util.WebUtils;
 
 /**
- * Carries flash attributes across a redirect in a cookie, because a load balancer may send the next request to another
- * admin. The cookie is encrypted, because it may contain user input or a message. Values that do not fit are stored in
- * the session.
+ * Carries flash attributes across a redirect in a cookie, because the next request may reach another admin. It is
+ * encrypted, as it may contain user input or a message. Values that do not fit are stored in the session.
  */
 @Component("flashMapManager")
 final class FlashCookie implements FlashMapManager {

@@ -9,10 +9,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The flash attributes that a form passes to the next page, in JSON form. Deterministic.
+ * The flash attributes that a form passes to the next page, as JSON with an expiry time. Deterministic.
  *
  * @param path the decoded path of the target page; null for any page
- * @param untilMillis the expiry time
  * @param isWhole false if a value was too large, and was left in the session of the admin that processed the form
  */
 record FlashPayload(@Nullable String path, long untilMillis, boolean isWhole, Map<String, Value> values) {

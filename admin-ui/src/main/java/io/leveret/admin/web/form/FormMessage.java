@@ -31,11 +31,7 @@ public final class FormMessage {
     /** A message property. Its form field has the same name as in the HTTP API. */
     public record Property(String name, String label, String help) {}
 
-    /**
-     * Parses the form. The message is persistent by default, and empty fields are ignored.
-     *
-     * @throws InvalidFormFieldException if a field is invalid
-     */
+    /** Parses and validates the form. The message is persistent by default, and empty fields are ignored. */
     public static PublishRequest of(Map<String, String> fields, String routingKey) {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("delivery_mode", "1".equals(fields.get("delivery_mode")) ? 1 : 2);

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Parses arguments and headers from a form field: {@code key = value, key = "a, b"}, or a JSON object. Deterministic.
- */
+/** Parses arguments or headers, written as {@code key = value, key = "a, b"} or as a JSON object. Deterministic. */
 public final class FormPairs {
     /** Matches a key and an optionally quoted value. Possessive quantifiers keep the matching time linear. */
     private static final Pattern PAIR =
@@ -21,10 +19,8 @@ public final class FormPairs {
     private FormPairs() {}
 
     /**
-     * Parses a field. Unquoted integers become numbers, unquoted true and false become Booleans, and all other values
-     * are strings.
-     *
-     * @throws InvalidFormFieldException if the field is malformed
+     * Parses a field, or throws {@link InvalidFormFieldException}. Unquoted integers become numbers, unquoted true and
+     * false become Booleans, and all other values are strings.
      */
     public static Map<String, Object> of(Map<String, String> fields, String field) {
         String text = fields.getOrDefault(field, "").strip();

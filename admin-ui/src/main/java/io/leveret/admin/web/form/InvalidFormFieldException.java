@@ -4,7 +4,6 @@ package io.leveret.admin.web.form;
 public final class InvalidFormFieldException extends RuntimeException {
     private final String field;
 
-    /** @param field the name of the field in the request */
     InvalidFormFieldException(String field, String message) {
         super(message);
         this.field = field;

@@ -18,9 +18,7 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
     static final String ATTRIBUTE = "typed";
     static final SubmittedForm NONE = of("", Map.of());
 
-    /**
-     * Limits the total size of the values, because the session holds them until the next page. The excess is dropped.
-     */
+    /** Limits the total size of the values, which the session holds until the next page. The excess is dropped. */
     private static final int MAX_RETAINED_CHARS = 200_000;
 
     public static SubmittedForm of(String name, Map<String, String> fields) {
@@ -67,7 +65,6 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
         return !fault.isEmpty() && field.equals(fieldName) ? "true" : null;
     }
 
-    /** Whether the given field should get the focus. */
     public boolean hasFocus(String fieldName) {
         return fault.isEmpty() && field.equals(fieldName);
     }

@@ -11,19 +11,15 @@ public record ColumnSelection(List<Column> offered, Set<String> visibleKeys) {
     /** An optional column. */
     public record Column(String key, String label, boolean isVisibleByDefault) {}
 
-    /** Creates a column that is visible by default. */
     public static Column visibleByDefault(String key, String label) {
         return new Column(key, label, true);
     }
 
-    /** Creates a column that is hidden by default. */
     public static Column hiddenByDefault(String key, String label) {
         return new Column(key, label, false);
     }
 
-    /**
-     * Returns the selection in the request, or else the session's last selection for this list, or else the defaults.
-     */
+    /** Returns the selection from the request, or else from the session, or else the defaults. */
     public static ColumnSelection of(String listName, List<Column> offered, HttpServletRequest request) {
         String attribute = "columns." + listName;
         String[] values = request.getParameterValues("columns");

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A confirmation prompt for a destructive action. Confirming resubmits the same form with the field {@code confirmed},
- * so permissions are checked again and any admin can handle the request.
+ * A confirmation prompt for a destructive action, with one sentence per consequence. Confirming resubmits the form with
+ * the field {@code confirmed}, so permissions are checked again and any admin can handle the request.
  *
- * @param consequences one sentence each
  * @param details the affected objects or values; may be empty
  * @param button a label that states the action: "Delete policy, drop 4 mirrors"
  * @param back the page to return to if the user cancels
@@ -28,7 +27,6 @@ public record Confirmation(String title, List<String> consequences, List<String>
         }
     }
 
-    /** Creates a prompt with a single consequence. */
     public static Confirmation of(String title, String consequence, String button, String back) {
         return new Confirmation(title, List.of(consequence), List.of(), button, back);
     }

@@ -4,13 +4,9 @@ import io.leveret.admin.web.text.Formats;
 import java.util.List;
 
 /**
- * A limit and its current usage.
+ * A limit such as {@code max-connections}, and its current usage. A negative value means no limit.
  *
- * @param kind {@code vhost} or {@code user}
- * @param owner the name of the vhost or user
- * @param limit the key, such as {@code max-connections}
- * @param value the limit; no limit when negative
- * @param used the current number of connections, channels or queues
+ * @param kind the type of the owner: {@code vhost} or {@code user}
  */
 public record LimitRow(String kind, String owner, String limit, int value, long used) {
     /** The limits that a vhost can have. */

@@ -7,11 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriUtils;
 
-/**
- * Identifies an object that was requested but does not exist.
- *
- * @param vhost empty for a cluster-wide object
- */
+/** Identifies an object that was requested but does not exist. The vhost is empty for a cluster-wide object. */
 record NotFoundObject(Kind kind, String vhost, String name) {
     private static final String DELETED_HINT = "Check the spelling. It may also have been deleted.";
     private static final String CLOSED_HINT = "It has probably been closed. A client that reconnects gets a new name.";
@@ -55,10 +51,7 @@ record NotFoundObject(Kind kind, String vhost, String name) {
                 + (kind.isInVhost() ? " in the virtual host " + vhost : "");
     }
 
-    /**
-     * Includes deletion history only for objects in a vhost. The history of other objects is restricted to
-     * administrators.
-     */
+    /** Mentions a deletion only for objects in a vhost, as only administrators may see the history of others. */
     String explanation(DeletionLog deletions) {
         return kind.isInVhost()
                 ? deletions.lastDeletion(kind.word(), vhost, name).orElse(kind.likelyCause())

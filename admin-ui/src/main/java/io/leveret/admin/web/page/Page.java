@@ -6,10 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.stereotype.Controller;
 
-/**
- * Marks a controller that serves UI pages. It gets the {@link PageFrame} and the error handling of
- * {@link PageErrorHandler}.
- */
+/** Marks a controller that serves UI pages, which gets the {@link PageFrame} and {@link PageErrorHandler}. */
 @Controller
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -28,11 +28,9 @@ import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 
 /**
- * Fetches the user's current permissions from the cluster on every page request, and checks the user's tags.
- *
- * <p>Permission changes therefore take effect on the next request, whichever admin or node made them. A session ends
- * when its user is deleted, the password or tags change, or its token expires. Nothing is cached, because the query is
- * cheap and any node can serve it locally.
+ * Fetches the user's permissions from the cluster on every page request, and checks the tags, so changes made anywhere
+ * apply immediately. A session ends when its user is deleted, the password or tags change, or its token expires.
+ * Nothing is cached, because the query is cheap and any node can serve it locally.
  */
 @Component
 public class PageAccessInterceptor implements HandlerInterceptor {
@@ -57,7 +55,7 @@ public class PageAccessInterceptor implements HandlerInterceptor {
         Authentication auth = SecurityContextHolder.getContext().getAuthentication();
         Object login = auth == null ? null : auth.getPrincipal();
         boolean isSso = login instanceof ExternalLogin external && external.sso() != null;
-        // The cookie may predate the disabling of password logins.
+        // The cookie may have been issued before password logins were disabled.
         if (!isSso && !settings.hasPasswordForm()) {
             logOut("/login?expired", request, response);
             return false;

@@ -15,9 +15,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.servlet.ModelAndView;
 
-/**
- * Renders an error page when a page request or change fails, and the {@link Confirmation} page when one is required.
- */
+/** Renders an error page when a request fails, and the {@link Confirmation} page when one is required. */
 @ControllerAdvice(annotations = Page.class)
 class PageErrorHandler {
     private final DeletionLog deletions;

@@ -23,10 +23,7 @@ public final class PageFrame {
     private final Supplier<StatusBar> barLoader;
     private @Nullable StatusBar bar;
 
-    /**
-     * @param selectedVhost empty for all
-     * @param refreshSeconds seconds between refreshes; 0 turns refreshing off
-     */
+    /** An empty vhost selects all vhosts, and a refresh interval of 0 disables refreshing. */
     PageFrame(
             SignedInUser user,
             String selectedVhost,
@@ -42,13 +39,7 @@ public final class PageFrame {
         this.barLoader = barLoader;
     }
 
-    /**
-     * The cluster state that is displayed in the top bar and the footer.
-     *
-     * @param health the health summary in the bar
-     * @param alarms the titles of the alarm banners
-     * @param vhosts the vhosts that the user may select
-     */
+    /** The cluster state for the top bar and footer, with the alarm titles and the vhosts the user may select. */
     record StatusBar(
             String clusterName,
             ClusterState cluster,

@@ -23,10 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
 
-/**
- * Provides the {@link PageFrame} for every page. The cluster state in the bar is cached for
- * {@link #HEALTH_CACHE_MILLIS}.
- */
+/** Provides the {@link PageFrame} for every page, and briefly caches the cluster state in its status bar. */
 @ControllerAdvice(annotations = Page.class)
 class PageFrameAdvice implements ClusterCache {
     /** Page fragments refresh independently, and must not each cause a request to the nodes. */

@@ -14,10 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of a filtered and sorted list, with links for paging and sorting. The URL contains all parameters, so that a
- * page can be bookmarked.
+ * A page of a filtered and sorted list. Its links for paging and sorting carry all parameters, for bookmarking.
  *
- * @param rows the rows of this page
  * @param total the number of rows without the filter
  * @param matching the number of rows that match the filter
  * @param error the error message for an invalid filter; otherwise empty
@@ -91,7 +89,6 @@ public record TableList<T>(
         return new TableList<>(rows, total, matching, page, pageSize, "", parameters, "");
     }
 
-    /** Returns a copy with different rows. */
     public <R> TableList<R> withRows(List<R> newRows) {
         return new TableList<>(newRows, total, matching, page, pageSize, error, parameters, defaultSort);
     }

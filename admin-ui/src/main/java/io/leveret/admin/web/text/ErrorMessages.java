@@ -8,10 +8,7 @@ import java.util.regex.Pattern;
  * Erlang terms, because scripts compare them. Deterministic.
  */
 public final class ErrorMessages {
-    /**
-     * Applied in order. Rules for error codes match only where a code can occur, so that object names are not
-     * rewritten.
-     */
+    /** Applied in order. Error codes match only where a code can occur, so that object names are not rewritten. */
     private static final List<Rule> RULES = List.of(
             rule("^Validation failed\\s+", ""),
             rule("<<>>", "an empty text"),

@@ -4,10 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.springframework.web.util.HtmlUtils;
 
-/**
- * Builds HTML where a template would be too slow. All text and attribute values are escaped. Tag and attribute names
- * must be constants. Not thread-safe.
- */
+/** Builds HTML where a template is too slow. Escapes text and values; names must be constants. Not thread-safe. */
 public final class HtmlBuilder {
     private final StringBuilder buf = new StringBuilder();
     private final Deque<String> openTags = new ArrayDeque<>();

@@ -25,10 +25,7 @@ public final class Paths {
         return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }
 
-    /**
-     * Returns the redirect target for a form that appears both in a list and on a vhost's page, where it sets
-     * {@code from}.
-     */
+    /** Returns the redirect target for a form that is both in a list and on a vhost's page, marked by {@code from}. */
     public static String returnPath(Map<String, String> fields, String vhost, String listPath) {
         return "vhost".equals(fields.get("from")) ? vhost(vhost) : listPath;
     }

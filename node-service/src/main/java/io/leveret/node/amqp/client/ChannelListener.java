@@ -8,11 +8,9 @@ public interface ChannelListener {
     ChannelListener NONE = new ChannelListener() {};
 
     /**
-     * Called when a delivery starts. This is the only method that may block, while it waits for capacity, and only
-     * briefly so as not to delay heartbeats.
+     * Called when a delivery starts. Only this method may block, and only briefly so as not to delay heartbeats.
      *
-     * @return the sink for the body, or null if there is no capacity yet, in which case reading pauses and the call is
-     *     retried
+     * @return the sink for the body, or null if there is no capacity yet, which pauses reading until a retry succeeds
      */
     default @Nullable BodySink onDelivery(Delivery delivery, byte[] properties) {
         return BodySink.DISCARD;

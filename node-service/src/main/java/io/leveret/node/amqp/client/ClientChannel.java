@@ -62,7 +62,7 @@ public final class ClientChannel implements AutoCloseable {
         return failure == null;
     }
 
-    /** Sends a request without blocking. The stage fails with a {@link ClientException}. */
+    /** Sends a request without blocking. The future fails with a {@link ClientException}. */
     public synchronized CompletableFuture<Method> sendRequest(Method request) {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
@@ -133,7 +133,7 @@ public final class ClientChannel implements AutoCloseable {
         return FrameEncoder.maxPayloadBytes(connection.frameMax()) - HEADER_PREFIX_BYTES;
     }
 
-    /** Publishes as mandatory, without blocking: the caller bounds {@link #unsentBytes}. Does nothing on a closed channel. */
+    /** Publishes as mandatory, unless the channel is closed. Never blocks: the caller bounds {@link #unsentBytes}. */
     public synchronized void publish(Message message) {
         if (failure != null) {
             return;

@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection to another broker. The reader thread calls the channels' listeners, and never writes, because a broker
- * with an alarm stops reading. A separate thread does all the writing, so that no caller blocks on a write.
- * Thread-safe.
+ * with an alarm stops reading. A separate thread writes, so that no caller blocks on a write. Thread-safe.
  */
 public final class RemoteBrokerConnection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteBrokerConnection.class);
@@ -47,7 +46,7 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     private final ChannelTransport transport = new ConnectionTransport();
     private final AtomicBoolean isHeartbeatPending = new AtomicBoolean();
     private volatile boolean isBlocked;
-    /** The channel that just received a content header, and must admit the body. Accessed only by the reader thread. */
+    /** The channel whose listener has yet to accept the delivery just started. Accessed only by the reader thread. */
     private @Nullable ClientChannel pendingChannel;
 
     private RemoteBrokerConnection(
@@ -59,10 +58,8 @@ public final class RemoteBrokerConnection implements AutoCloseable {
     }
 
     /**
-     * Connects and logs in. Blocks.
-     *
-     * @param name the connection name that the remote broker displays
-     * @param maxMessageBytes the maximum message size; larger deliveries are not read into memory
+     * Connects and logs in, which blocks. The remote broker displays {@code name} as the connection name. Deliveries
+     * larger than {@code maxMessageBytes} are not read into memory.
      */
     public static RemoteBrokerConnection open(
             ClientSettings settings, String name, int maxMessageBytes, NodeClock clock) throws ClientException {

@@ -53,7 +53,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
     /** Class and method id of the running command, for channel.close. */
     private int currentMethodId;
 
-    /** The publish being received, if it has the unsupported {@code immediatePublish} flag; otherwise null. */
+    /** The publish being received, if it has the unsupported {@code immediate} flag; otherwise null. */
     private BasicMethod.@Nullable Publish immediatePublish;
 
     private String lastQueue = "";
@@ -100,7 +100,6 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         return context.name() + " (" + number + ")";
     }
 
-    /** Handles a method frame on this channel. */
     void onMethod(Method method) {
         if (state == State.OPEN) {
             assembler.checkMethodAllowed();
@@ -308,7 +307,7 @@ final class AmqpChannel implements AmqpChannelContext, ChannelCommands.Runner {
         BrokerException error =
                 isOpen() ? openChannel.consumers().timeouts().checkForTimeout(number, defaultMillis) : null;
         if (error != null) {
-            currentMethodId = 0; // the error was not caused by a method of the client
+            currentMethodId = 0; // no client method caused this error
             onCommandFailed(error);
         }
     }

@@ -12,11 +12,7 @@ interface AmqpChannelContext extends ChannelContext {
     /** Like {@link #send(Method)}, but followed by the message content. */
     void send(Method method, Message message);
 
-    /**
-     * Resolves the queue name in a method. An empty name refers to the last queue that this channel has declared.
-     *
-     * @throws io.leveret.node.amqp.wire.AmqpException when the name is empty and the channel has declared none
-     */
+    /** Resolves an empty name to the channel's last declared queue. Throws a channel error if there is none. */
     String resolveQueue(String name);
 
     /** Records the last declared queue, to which an empty name refers from now on. */

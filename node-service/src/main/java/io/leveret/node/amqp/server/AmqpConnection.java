@@ -12,7 +12,6 @@ interface AmqpConnection {
     /** Logs why a body was denied memory or lost its reservation, at most once per connection. */
     void logRefusedBody(String reason);
 
-    /** Returns the handshake, which holds the client's properties and capabilities. */
     Handshake handshake();
 
     /** Closes the connection because of an error on a channel. */

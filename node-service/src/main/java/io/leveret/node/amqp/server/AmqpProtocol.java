@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** AMQP 0-9-1 for clients, and for the replication links of other clusters. */
+/** The AMQP 0-9-1 protocol, served to clients and to the replication links of other clusters. */
 public record AmqpProtocol(AmqpServerConfig config, ReplicationRequestHandler replication) implements ClientProtocol {
     private static final DisplayNames NAMES = new DisplayNames("AMQP", "AMQP 0-9-1", "{0,9,1}", LoginAttempts.AMQP);
 

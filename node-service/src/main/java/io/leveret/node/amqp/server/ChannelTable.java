@@ -15,10 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The channels of one open connection, by number. Owned by the connection's event loop. Bound: the negotiated
- * channel_max.
- */
+/** The channels of an open connection, by number. Owned by its event loop. Bound: the negotiated channel_max. */
 final class ChannelTable {
     private final ConnectionRegistry registry;
     private final ConnectionContext context;
@@ -95,7 +92,6 @@ final class ChannelTable {
         return AmqpException.connection(ReplyCode.CHANNEL_ERROR, "expected 'channel.open'");
     }
 
-    /** Called when a channel has closed. */
     void onChannelReleased(int number) {
         AmqpChannel removed = channels.remove(number);
         if (removed != null) {
@@ -108,11 +104,7 @@ final class ChannelTable {
         }
     }
 
-    /**
-     * Closes each channel after its pending commands, without sending channel.close.
-     *
-     * @param callback runs when all channels are closed, possibly before this method returns
-     */
+    /** Closes each channel silently after its pending commands, then runs the callback (possibly inline). */
     void closeAfterPendingCommands(Runnable callback) {
         List<AmqpChannel> snapshot = new ArrayList<>(channels.values());
         if (snapshot.isEmpty()) {
@@ -138,7 +130,6 @@ final class ChannelTable {
         });
     }
 
-    /** Called when the socket becomes writable again. */
     void onWritable() {
         channels.values().forEach(AmqpChannel::onWritable);
     }

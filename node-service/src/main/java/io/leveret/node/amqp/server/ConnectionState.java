@@ -2,9 +2,7 @@ package io.leveret.node.amqp.server;
 
 /** The states of a {@link ConnectionHandler}, in the order in which a connection may pass through them. */
 enum ConnectionState {
-    /**
-     * Waiting for the protocol header, which must arrive within {@link ConnectionHandler#HANDSHAKE_TIMEOUT_SECONDS}.
-     */
+    /** Waiting for the protocol header, for at most {@link ConnectionHandler#HANDSHAKE_TIMEOUT_SECONDS}. */
     HEADER,
     /** The {@link Handshake} is in progress. It shares its timeout with the protocol header. */
     HANDSHAKE,
@@ -19,10 +17,7 @@ enum ConnectionState {
      * the others would report a lost connection.
      */
     CLIENT_CLOSED,
-    /**
-     * The server has sent connection.close. It discards everything until close-ok, for {@link
-     * ConnectionHandler#CLOSE_TIMEOUT_SECONDS} at most.
-     */
+    /** The server has sent connection.close, and discards all input until close-ok or the close timeout. */
     CLOSING,
     /** Input is discarded, and the socket is about to be closed. */
     DROPPED,

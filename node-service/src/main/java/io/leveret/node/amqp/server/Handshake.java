@@ -50,9 +50,7 @@ final class Handshake {
 
         void send(Method method);
 
-        /**
-         * Closes the socket after a delay, without a reply. {@code reason} describes the client's error for the log.
-         */
+        /** Closes the socket after a delay, without a reply, and logs the reason. */
         void drop(String reason);
 
         /**
@@ -189,7 +187,6 @@ final class Handshake {
         return login == null ? error : error.withMethod(ConnectionMethod.CLASS_ID, 40);
     }
 
-    /** Returns whether the client has announced the given capability. */
     boolean hasCapability(String name) {
         return clientProperties.get("capabilities") instanceof Map<?, ?> map && Boolean.TRUE.equals(map.get(name));
     }

@@ -20,11 +20,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/**
- * Dispatches each method on an open channel to the component that handles it.
- *
- * @param close closes the channel when the client sends channel.close
- */
+/** Dispatches each method on an open channel to its handler. Runs {@code close} on the client's channel.close. */
 record MethodDispatcher(
         AmqpChannelContext channel,
         AmqpConnection connection,

@@ -7,10 +7,7 @@ import io.leveret.node.clients.ConnectionContext;
 import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reassembles a replication request from its fragments, and sends the response. Owned by the connection's event loop.
- * Bound: {@link #MAX_REQUEST_BYTES}.
- */
+/** Reassembles and serves replication requests. Owned by the event loop. Bound: {@link #MAX_REQUEST_BYTES}. */
 final class ReplicationRequestAssembler {
     private static final int MAX_REQUEST_BYTES = 32 << 20;
 

@@ -1,4 +1,4 @@
-/** AMQP 0-9-1 for clients: the handshake, channels and methods, on top of the package {@code clients}. */
+/** The AMQP 0-9-1 server: handshake, channels and method dispatch, built on the {@code clients} package. */
 @NullMarked
 package io.leveret.node.amqp.server;
 

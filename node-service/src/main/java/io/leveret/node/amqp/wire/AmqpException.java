@@ -3,10 +3,7 @@ package io.leveret.node.amqp.wire;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * An error that closes a channel or a connection. The server sends it to the client in channel.close or
- * connection.close.
- */
+/** An error that closes a channel or a connection. The client receives it in channel.close or connection.close. */
 public final class AmqpException extends RuntimeException {
     private static final int MAX_TEXT_BYTES = 255;
     private static final int TRUNCATED_TEXT_BYTES = 252;
@@ -16,11 +13,7 @@ public final class AmqpException extends RuntimeException {
     private final int classId;
     private final int methodId;
 
-    /**
-     * @param reason the text that follows the reply code's name
-     * @param classId class of the method that caused the error; 0 when there is none
-     * @param methodId the method that caused the error; 0 when there is none
-     */
+    /** The reason follows the code's name in the reply text. The ids identify the failed method, or are 0 for none. */
     public AmqpException(Scope scope, ReplyCode code, String reason, int classId, int methodId) {
         super(reason, null, false, false);
         this.scope = scope;

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of class basic: publishing, delivering and settling messages. */
+/** The methods of the AMQP class {@code basic}: publishing, delivering and settling messages. */
 public sealed interface BasicMethod extends Method {
     int CLASS_ID = 60;
 

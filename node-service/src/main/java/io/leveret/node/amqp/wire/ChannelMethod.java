@@ -2,7 +2,7 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** The methods of class channel. */
+/** The methods of the AMQP class {@code channel}. */
 public sealed interface ChannelMethod extends Method {
     int CLASS_ID = 20;
 

@@ -2,7 +2,7 @@ package io.leveret.node.amqp.wire;
 
 import io.netty.buffer.ByteBuf;
 
-/** The methods of class confirm. */
+/** The methods of the AMQP class {@code confirm}. */
 public sealed interface ConfirmMethod extends Method {
     int CLASS_ID = 85;
 

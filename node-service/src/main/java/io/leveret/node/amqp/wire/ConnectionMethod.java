@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of class connection: handshake, close and alarms. */
+/** The methods of the AMQP class {@code connection}: handshake, close and alarms. */
 public sealed interface ConnectionMethod extends Method {
     int CLASS_ID = 10;
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The methods of class exchange. */
+/** The methods of the AMQP class {@code exchange}. */
 public sealed interface ExchangeMethod extends Method {
     int CLASS_ID = 40;
 

@@ -32,7 +32,6 @@ public final class FrameDecoder {
         this.maxFrameBytes = maxFrameBytes;
     }
 
-    /** Sets the negotiated frame size. */
     public void setMaxFrameBytes(int bytes) {
         maxFrameBytes = bytes;
     }
@@ -42,9 +41,7 @@ public final class FrameDecoder {
         return isFramingBroken;
     }
 
-    /**
-     * Returns whether the buffer ends with connection.close-ok, the only method still recognised after a framing error.
-     */
+    /** Returns whether the buffer ends with connection.close-ok, the only method recognised after a framing error. */
     public static boolean endsWithCloseOk(ByteBuf in) {
         int offset = in.writerIndex() - CLOSE_OK.length;
         if (offset < in.readerIndex()) {
@@ -58,17 +55,11 @@ public final class FrameDecoder {
         return true;
     }
 
-    /** Returns the number of frames decoded so far. */
     public long frameCount() {
         return frameCount;
     }
 
-    /**
-     * Decodes the next frame and passes it to the sink.
-     *
-     * @return false if the frame is not complete yet
-     * @throws AmqpException if the frame is malformed or the sink rejects it; the frame is consumed in that case
-     */
+    /** Passes the next frame to the sink, or returns false if it is incomplete. Consumes the frame even on an error. */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();
         if (readable < FrameType.HEADER_BYTES) {

@@ -23,7 +23,7 @@ public final class FrameEncoder {
     /** Writes the content header frame of a message. */
     public static void writeHeader(ByteBuf out, int channel, Message message) {
         byte[] header = message.header();
-        // Use few wide writes, because each write does a bounds check.
+        // Prefer a few wide writes, because each write does a bounds check.
         out.writeLong(packFrameHeader(FrameType.HEADER, channel, header.length + 12));
         out.writeMedium(BASIC_CLASS_ID << 16); // the low byte of the class, and the weight
         out.writeLong(message.body().length);
@@ -44,7 +44,6 @@ public final class FrameEncoder {
         out.writeByte(FrameType.END);
     }
 
-    /** Returns the maximum payload size for the given frame size. */
     public static int maxPayloadBytes(int maxFrameBytes) {
         return maxFrameBytes - FrameType.OVERHEAD_BYTES;
     }

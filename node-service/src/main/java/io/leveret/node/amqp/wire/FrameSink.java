@@ -7,16 +7,12 @@ public interface FrameSink {
     void onMethod(int channel, Method method);
 
     /**
-     * Called for a content header frame.
-     *
      * @param bodySize the length of the body in bytes; negative for 2^63 and above
-     * @param properties the flags and the property list, in the format of
-     *     {@link io.leveret.node.broker.message.Message#header}
+     * @param properties the flags and the property list, in the format of {@code Message.header}
      */
     void onHeader(int channel, int classId, long bodySize, byte[] properties);
 
     void onBody(int channel, ByteBuf in, int start, int length);
 
-    /** Called for a heartbeat frame. */
     default void onHeartbeat() {}
 }

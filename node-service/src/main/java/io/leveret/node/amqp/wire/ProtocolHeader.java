@@ -32,7 +32,7 @@ public final class ProtocolHeader {
         return true;
     }
 
-    /** Describes the first bytes of a client for the log, when they are not a header. */
+    /** Describes a client's first bytes for the log, when they are not a valid header. */
     public static String describe(ByteBuf in) {
         int length = Math.min(in.readableBytes(), BYTES);
         if (length > 1 && in.getByte(in.readerIndex()) == TLS_HANDSHAKE && in.getByte(in.readerIndex() + 1) == 3) {

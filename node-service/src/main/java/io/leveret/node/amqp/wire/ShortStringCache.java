@@ -5,9 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches a connection's recently used exchange names and routing keys, keyed by their bytes, so that a publish
- * allocates no strings for them and equal names are the same object. Each slot holds one name, which is replaced on a
- * hash collision.
+ * Caches a connection's recent exchange names and routing keys by their bytes, so that a publish allocates no strings
+ * and equal names are the same object. A hash collision replaces the older entry.
  */
 final class ShortStringCache {
     private static final int SLOTS = 256;

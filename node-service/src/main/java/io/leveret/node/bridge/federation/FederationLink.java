@@ -84,10 +84,7 @@ public sealed interface FederationLink extends BridgePlan {
             return upstream.exchange() == null ? name : upstream.exchange();
         }
 
-        /**
-         * Returns the name of the upstream queue. It matches RabbitMQ's, so a cluster that replaces RabbitMQ resumes
-         * from the same queue.
-         */
+        /** Returns the upstream queue's name. It matches RabbitMQ's, so a migrated cluster reuses the same queue. */
         private String upstreamQueueName() {
             String remoteVhost = upstream.addresses().get(0).vhostName();
             String target = !remoteVhost.equals(vhost.value())

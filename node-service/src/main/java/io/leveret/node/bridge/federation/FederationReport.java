@@ -20,12 +20,7 @@ public final class FederationReport {
         return String.format(Locale.ROOT, "%08x", checksum.getValue());
     }
 
-    /**
-     * Returns the view of a link.
-     *
-     * @param node the node that runs the link; null if none does
-     * @param progress null if no node runs the link
-     */
+    /** Returns the view of a link. The node and the progress are null if no node runs it. */
     public static FederationLinkView view(
             String task, FederationLink link, @Nullable String node, @Nullable Snapshot progress) {
         FederationLink.ExchangeLink exchangeLink =

@@ -141,10 +141,8 @@ public final class UpstreamReader {
     }
 
     /**
-     * Parses an upstream, and applies the overrides from its upstream set.
-     *
-     * @param overrides may be empty
-     * @return null if the parameter is invalid, which can happen if another version has stored it
+     * Parses an upstream and applies the overrides from its upstream set, if any. Returns null if the parameter is
+     * invalid, which can happen if another version has stored it.
      */
     static @Nullable Upstream read(ParameterDefinition param, Map<?, ?> overrides, Upstream.LinkUsers users) {
         if (!validate(param).isEmpty()) {

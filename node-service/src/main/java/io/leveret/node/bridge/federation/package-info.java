@@ -1,7 +1,4 @@
-/**
- * Federation: policies link exchanges and queues in this cluster to those of upstream brokers. Start with
- * {@link io.leveret.node.bridge.federation.FederationPlanner}.
- */
+/** Federation: policies link local exchanges and queues to upstream brokers. See {@code FederationPlanner}. */
 @NullMarked
 package io.leveret.node.bridge.federation;
 

@@ -12,9 +12,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Selects the definitions to copy from the cluster that is being migrated from. Only new or changed objects are copied,
- * so that a binding which a client has removed at the destination stays removed. A missing queue is always copied,
- * because it may hold messages. Nothing is deleted. Deterministic; not thread-safe.
+ * Selects the definitions to copy from the source cluster of a migration. Only new or changed objects are copied, so
+ * that a binding which a client has removed at the destination stays removed. A missing queue is always copied, because
+ * it may hold messages. Nothing is deleted. Deterministic; not thread-safe.
  */
 public final class DefinitionChangeFilter {
     private static final String VHOST = "vhost";
@@ -99,11 +99,7 @@ public final class DefinitionChangeFilter {
         return TOPOLOGY_KINDS.contains(kind) || (object.has(VHOST) && !present.contains(identity(VHOSTS, vhost)));
     }
 
-    /**
-     * Records the end of a round.
-     *
-     * @param skipped the objects that could not be added; new ones are retried in the next round
-     */
+    /** Ends a round. New objects among {@code skipped}, which could not be added, are retried in the next round. */
     public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
         Set<JsonNode> current = new HashSet<>();
         kinds.forEach(kind -> source.path(kind).forEach(current::add));

@@ -13,10 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Finds the users of another cluster that authenticate through LDAP, OAuth 2 or HTTP, and are therefore not migrated
- * with its definitions. Deterministic.
- */
+/** Finds another cluster's LDAP, OAuth 2 and HTTP users, which do not migrate with its definitions. Deterministic. */
 public final class ExternalUserCheck {
     private static final String PLUGIN_PREFIX = "rabbitmq_auth_backend_";
     private static final List<String> BACKENDS = List.of("http", "ldap", "oauth2");

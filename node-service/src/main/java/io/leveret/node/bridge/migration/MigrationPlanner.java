@@ -20,7 +20,7 @@ import java.util.List;
 
 /** Plans one bridge per queue while a {@link Migration} is in progress. */
 public final class MigrationPlanner implements Planner {
-    /** The queue that {@code start} creates in both clusters, to verify that a message gets through. */
+    /** The queue that {@code migrate start} creates in both clusters, to verify that a message gets through. */
     public static final String TEST_QUEUE = "leveret-migration-test";
 
     private static final String TASK_PREFIX = "migration ";

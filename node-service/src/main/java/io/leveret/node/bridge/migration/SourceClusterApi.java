@@ -24,7 +24,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A client for the HTTP API of the cluster that is being migrated from. Blocking. Thread-safe. */
+/** A client for the HTTP API of a migration's source cluster. Blocking. Thread-safe. */
 public final class SourceClusterApi {
     private static final String ADDRESS_HINT = "the address of the other cluster must be that of its HTTP API, with an"
             + " administrator: http://user:password@host:15672";
@@ -47,10 +47,7 @@ public final class SourceClusterApi {
     private final String amqpQuery;
     private final ClientTls tls;
 
-    /**
-     * @param address a URL such as {@code http://user:password@host:15672}, optionally with the TLS parameters of an
-     *     AMQP URI
-     */
+    /** @param address such as {@code http://user:password@host:15672}, optionally with an AMQP URI's TLS parameters */
     public SourceClusterApi(String address) throws MigrationException {
         HostUri uri = parseAddress(address);
         if (uri.user() == null

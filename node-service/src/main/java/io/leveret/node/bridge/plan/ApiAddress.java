@@ -2,11 +2,7 @@ package io.leveret.node.bridge.plan;
 
 import java.util.regex.Pattern;
 
-/**
- * The address of the HTTP API of another cluster, such as {@code http://user:password@host:15672}.
- *
- * @param uri the full URI, including the password
- */
+/** The full URI of another cluster's HTTP API, such as {@code http://user:password@host:15672}. */
 public record ApiAddress(String uri) {
     private static final Pattern URI_PATTERN = Pattern.compile("https?://[^/?#@:]+:[^/?#@]*@[^/?#@]+/?");
 

@@ -21,12 +21,7 @@ public interface BridgePlan {
         }
     }
 
-    /**
-     * Identifies a bridge to operators.
-     *
-     * @param name the name of the shovel, or of the local queue or exchange
-     * @param upstream empty unless the bridge is a federation link
-     */
+    /** Identifies a bridge to operators by its shovel, local queue or exchange, and its upstream (empty if none). */
     record Label(Kind kind, VhostName vhost, String name, String upstream) {}
 
     Label label();
@@ -54,10 +49,7 @@ public interface BridgePlan {
     @Nullable
     Creator targetUser();
 
-    /**
-     * Checks any permissions that the creator needs besides those at source and target. Throws
-     * {@link io.leveret.node.broker.auth.AccessRefusedException} if one is missing.
-     */
+    /** Throws {@code AccessRefusedException} if the creator lacks a permission needed beyond source and target. */
     default void checkCreatorPermissions(BridgePermissions permissions) {}
 
     /** Returns the transformer for messages that are transferred between the given endpoints. */
@@ -93,9 +85,7 @@ public interface BridgePlan {
         return false;
     }
 
-    /**
-     * Returns whether a running bridge can switch to this plan without a restart. Only {@link #isDraining} may differ.
-     */
+    /** Returns whether a running bridge can adopt this plan without a restart. Only {@link #isDraining} may differ. */
     default boolean isCompatibleWith(BridgePlan running) {
         return equals(running);
     }
@@ -105,11 +95,7 @@ public interface BridgePlan {
         return false;
     }
 
-    /**
-     * Returns the bindings that the source queue of a {@link SourceSpec.FederatedExchange} should have.
-     *
-     * @param suffix identifies this set of bindings
-     */
+    /** Returns the desired upstream bindings of a federated exchange, for the relay with the given suffix. */
     default Set<UpstreamBinding> bindings(DefinitionsImage image, String suffix) {
         return Set.of();
     }

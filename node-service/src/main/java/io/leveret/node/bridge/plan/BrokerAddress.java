@@ -18,11 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The AMQP URI of a bridge's source or target, following RabbitMQ's URI specification. A URI without a host, such as
- * {@code amqp:///orders}, refers to a vhost of this cluster.
- *
- * @param uri the full URI, including the password
- * @param vhost null if the URI has no vhost, which means "/"
+ * The full AMQP URI of a bridge's source or target, with its password, in RabbitMQ's format. A URI without a host, such
+ * as {@code amqp:///orders}, refers to a vhost of this cluster. A null vhost means "/".
  */
 public record BrokerAddress(
         String uri, boolean isLocal, @Nullable String vhost) {
@@ -35,10 +32,7 @@ public record BrokerAddress(
     private static final int MAX_UNSIGNED_SHORT = 65_535;
     private static final String NUMBER_REGEX = "[0-9]{1,9}";
     private static final String MECHANISM_REGEX = "(?i:" + String.join("|", ClientSettings.MECHANISMS) + ")";
-    /**
-     * The valid patterns of options whose invalid values are ignored. Release 0.3.0 stored them without validation, so
-     * they must not stop a bridge.
-     */
+    /** Valid formats of options whose invalid values are ignored, because release 0.3.0 stored them unvalidated. */
     private static final Map<String, String> LENIENT_OPTIONS = Map.of(
             "channel_max", NUMBER_REGEX,
             "frame_max", NUMBER_REGEX,

@@ -15,11 +15,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URI of a remote broker or its HTTP API, with decoded components. Unlike with {@link URI}, the host name may
- * contain underscores, as container names often do.
- *
- * @param port -1 if absent
- * @param password null if absent, as is the user
+ * The decoded URI of a remote broker or its HTTP API. Unlike in {@link URI}, the host may contain underscores, as
+ * container names often do. An absent port is -1, and an absent user or password is null.
  */
 public record HostUri(
         String scheme,
@@ -35,10 +32,7 @@ public record HostUri(
             Pattern.compile("([a-zA-Z]++://(?:[^/?#@]*+@)?+)([^/?#]*+)([^?]*+)(.*+)");
     private static final Pattern UNSAFE_CHARACTERS = Pattern.compile("[\\^|{}\\[\\]\\\\\"<>`]");
 
-    /**
-     * @throws URISyntaxException if the URI is invalid or has no host; only its reason is safe to log, since its
-     *     message contains the password
-     */
+    /** @throws URISyntaxException if invalid or without a host; log only its reason, as its message has the password */
     public static HostUri parse(String rawUri) throws URISyntaxException {
         String text = escape(rawUri);
         Matcher matcher = HOST_PATTERN.matcher(text);
@@ -84,10 +78,7 @@ public record HostUri(
         return UNSAFE_CHARACTERS.matcher(component).replaceAll(match -> PercentEncoding.encode(match.group()));
     }
 
-    /**
-     * Returns the query parameters. For a repeated name the first value wins, except that the values of auth_mechanism
-     * are joined with spaces.
-     */
+    /** Returns the query parameters. The first value of a name wins, but auth_mechanism values are space-joined. */
     public Map<String, String> options() {
         Map<String, String> options = new HashMap<>();
         for (String param : rawQuery.split("&")) {

@@ -8,10 +8,7 @@ public interface Planner {
     /** Adds this planner's plans. Each task name starts with a prefix that is unique to the planner. */
     void plan(ClusterImage image, Plans plans);
 
-    /**
-     * Returns whether a change may affect the plans, or the desired bindings of their sources. Changes to parameters,
-     * vhosts and nodes always trigger planning.
-     */
+    /** Returns whether a change may affect the plans or their bindings. Parameter, vhost and node changes always do. */
     boolean isAffectedBy(ClusterDelta delta);
 
     /** Called when a bridge has reached its message limit. */

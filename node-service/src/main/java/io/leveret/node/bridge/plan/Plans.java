@@ -46,10 +46,7 @@ public final class Plans {
         }
     }
 
-    /**
-     * @param reason a message for operators
-     * @param cause the exception to log; null if the definition is merely invalid
-     */
+    /** A planning failure, with a reason for operators. The cause is null if the definition is merely invalid. */
     public record Failure(
             Subject subject, String reason, @Nullable Throwable cause) {}
 

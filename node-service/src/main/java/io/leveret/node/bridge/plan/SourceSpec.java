@@ -15,11 +15,7 @@ public sealed interface SourceSpec {
         }
     }
 
-    /**
-     * A queue that must already exist. The bridge does not run while it is missing.
-     *
-     * @param isAutoDelete whether the queue is deleted with its last consumer
-     */
+    /** A queue that must already exist. The bridge does not run while it is missing. */
     record ExistingQueue(String name, boolean isAutoDelete) implements SourceSpec {}
 
     /** An exchange, consumed through an exclusive queue that is deleted when the bridge stops. */

@@ -20,10 +20,7 @@ final class DeclarationReader {
         this.fields = new LinkedHashMap<>(fields);
     }
 
-    /**
-     * @param declarations null if the shovel has no declarations for this side
-     * @param errors collects the validation errors
-     */
+    /** Parses one side's declarations, which may be null, and adds any validation errors to {@code errors}. */
     static Declarations read(@Nullable Object declarations, boolean isSource, List<String> errors) {
         String key = isSource ? "src-declarations" : "dest-declarations";
         List<Declarations.Step> steps = new ArrayList<>();

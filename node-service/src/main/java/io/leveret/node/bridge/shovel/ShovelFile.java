@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the file of static shovels: a JSON object that maps names to definitions. A definition has the keys of the
- * {@code parseShovel} parameter. It may also specify the vhost in which the shovel is listed, and declarations for its
+ * {@code shovel} parameter. It may also specify the vhost in which the shovel is listed, and declarations for its
  * source and target.
  */
 public final class ShovelFile {

@@ -47,10 +47,7 @@ final class AccessDecisionCache {
         this.clock = clock;
     }
 
-    /**
-     * Returns the decision. Throws {@link AuthorizationPendingException} while it is pending, and
-     * {@link BackendUnavailableException} if the backend has failed.
-     */
+    /** Returns the decision, or throws {@link AuthorizationPendingException} or {@link BackendUnavailableException}. */
     synchronized boolean allows(AccessCheck check) {
         long now = clock.nanoTime();
         Decision decision = getOrRequest(check, now);

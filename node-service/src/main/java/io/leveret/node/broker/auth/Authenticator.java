@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Authenticates logins against this node's backends, and provides their permissions. The clients of all protocols share
- * one {@link LoginThrottle}. Thread-safe and non-blocking.
- */
+/** Authenticates logins and provides permissions, with one throttle for all protocols. Thread-safe; non-blocking. */
 public final class Authenticator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
     private static final int MAX_LOGGED_CHARS = 1_000;
@@ -38,8 +35,7 @@ public final class Authenticator implements AutoCloseable {
     private final LoginThrottle throttle = new LoginThrottle();
 
     /**
-     * @param hasher the executor that verifies the passwords of internal users; the caller must bound its
-     *     queue
+     * @param hasher verifies the passwords of internal users; the caller must bound its queue
      * @param timer runs the timeouts and probes of external backends
      */
     public Authenticator(

@@ -13,10 +13,7 @@ public interface Authorizer {
     @Nullable
     Boolean checkLocally(AccessCheck check);
 
-    /**
-     * Queries the server, after {@link #checkLocally} has returned null. See {@link AuthBackend} for failures and
-     * notes.
-     */
+    /** Queries the server if {@link #checkLocally} returned null. See {@link AuthBackend} for failures and notes. */
     default CompletionStage<Boolean> checkRemotely(AccessCheck check, Consumer<String> notes) {
         return CompletableFuture.completedFuture(Boolean.TRUE.equals(checkLocally(check)));
     }

@@ -1,11 +1,6 @@
 package io.leveret.node.broker.auth;
 
-/**
- * One entry of {@code auth_backends}.
- *
- * @param authn the name of the backend that verifies the password
- * @param authz the name of the backend that grants the permissions
- */
+/** One entry of {@code auth_backends}: the backend that verifies passwords, and the one that grants permissions. */
 public record ChainLink(String authn, String authz) {
     public static final ChainLink INTERNAL = new ChainLink(AuthBackend.INTERNAL, AuthBackend.INTERNAL);
 

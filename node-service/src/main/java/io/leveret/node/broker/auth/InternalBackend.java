@@ -14,10 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authenticates the users in the cluster's definitions. Passwords are hashed on a dedicated executor, never on an event
- * loop. Thread-safe.
- */
+/** Authenticates the users in the cluster's definitions. Hashes passwords off the event loops. Thread-safe. */
 final class InternalBackend implements AuthBackend {
     static final LoginResult WRONG_PASSWORD = new LoginResult.Refused("wrong password");
     private static final LoginResult UNKNOWN_USER = new LoginResult.Refused("no such user");
@@ -60,10 +57,7 @@ final class InternalBackend implements AuthBackend {
         return authenticate(user, null, notes);
     }
 
-    /**
-     * Checks again once this node's metadata has caught up, because the user or password may be new. Only hashes again
-     * if the user's record has changed.
-     */
+    /** Retries with the latest metadata, as the user or password may be new. Hashes again only if the user changed. */
     private CompletionStage<LoginResult> recheckWhenCurrent(
             String user, byte @Nullable [] password, @Nullable UserDefinition previous, LoginResult refusal) {
         return definitions

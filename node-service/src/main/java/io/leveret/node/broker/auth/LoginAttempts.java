@@ -30,7 +30,6 @@ public final class LoginAttempts {
 
     private boolean tracksSources = true;
 
-    /** The user, address and protocol of an attempt. */
     private record Source(String address, String user, String protocol) {}
 
     private static final class Counts {
@@ -46,12 +45,7 @@ public final class LoginAttempts {
         }
     }
 
-    /**
-     * One row of a listing.
-     *
-     * @param address null in the rows by protocol
-     * @param user null in the rows by protocol
-     */
+    /** One row of a listing. The address and the user are null in the rows by protocol. */
     public record Row(@Nullable String address, @Nullable String user, String protocol, long succeeded, long failed) {}
 
     /** @param user empty if the attempt had no user name */

@@ -109,10 +109,7 @@ public final class LoginChain {
                         : result);
     }
 
-    /**
-     * Returns whether a loopback-only user is connecting remotely. For LDAP, which accepts other spellings of a name,
-     * the comparison is normalized.
-     */
+    /** Returns whether a loopback-only user connects remotely. Normalizes LDAP names, which have several spellings. */
     private boolean violatesLoopback(String backend, String user) {
         return !attempt.address().isLoopbackAddress()
                 && (loopbackUsers.contains(user)

@@ -68,7 +68,6 @@ public final class LoginThrottle {
         }
     }
 
-    /** An LRU map of sources. */
     private static final class LruMap<V> extends LinkedHashMap<Source, V> {
         private static final long serialVersionUID = 1;
 
@@ -126,7 +125,6 @@ public final class LoginThrottle {
         return true;
     }
 
-    /** Records a successful login of the user from this address. */
     public synchronized void recordSuccess(String user, InetAddress address) {
         trusted.put(Source.of(user, address), true);
     }

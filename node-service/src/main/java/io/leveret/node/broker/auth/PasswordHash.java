@@ -27,11 +27,7 @@ public final class PasswordHash {
         return DIGESTS.containsKey(algorithm);
     }
 
-    /**
-     * Hashes a password with SHA-256.
-     *
-     * @param salt four random bytes
-     */
+    /** Hashes a password with SHA-256 and a salt of four random bytes. */
     public static String of(byte[] password, byte[] salt) {
         return SaltedHash.of(password, salt);
     }

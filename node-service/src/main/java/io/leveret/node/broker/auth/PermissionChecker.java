@@ -160,7 +160,7 @@ public final class PermissionChecker {
                 : principal.login().user().value();
     }
 
-    /** Checks that the user may have the broker publish messages with this {@code user_id}. */
+    /** Checks that the user may set this {@code user_id} on messages that the broker publishes for them. */
     public void checkUserId(String userId) {
         String requiredId = requiredUserId();
         if (requiredId != null && !requiredId.equals(userId)) {
@@ -300,8 +300,7 @@ public final class PermissionChecker {
         if (principal == null) {
             return;
         }
-        // WRITE means bind or unbind. The vhost refuses new bindings to internal queues, but old ones must be
-        // removable.
+        // WRITE means bind or unbind. Internal queues refuse new bindings anyway, but old ones must be removable.
         if (permission != Permission.WRITE) {
             QueueKind kind = QueueKind.of(queue);
             if (kind == QueueKind.DELAY) {
@@ -336,10 +335,7 @@ public final class PermissionChecker {
         }
     }
 
-    /**
-     * Returns the backend's decision, ignoring the rules for internal queues and passive vhosts. A refusal is only
-     * thrown for an outage.
-     */
+    /** Returns the backend's decision, ignoring internal queue and passive vhost rules. Throws only for an outage. */
     public boolean allows(AccessCheck check) {
         while (true) {
             Subject principal = subject;

@@ -92,10 +92,7 @@ public final class Permissions {
         return limits.get(name) instanceof Number number ? number.longValue() : -1;
     }
 
-    /**
-     * Returns whether the user's topic permission for the exchange, if any, allows this key. Publishing checks WRITE,
-     * and binding checks READ.
-     */
+    /** Returns whether the user's topic permission, if any, allows this key: WRITE to publish, READ to bind. */
     boolean allowsTopic(UserName user, Permission permission, ExchangeName exchange, String routingKey) {
         TopicPermissionDefinition topic = definitions.image().topicPermission(user, exchange.vhost(), exchange.value());
         if (topic == null || permission == Permission.CONFIGURE) {

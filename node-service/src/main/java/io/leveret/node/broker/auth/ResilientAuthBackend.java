@@ -24,10 +24,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class ResilientAuthBackend implements AuthBackend {
-    /**
-     * A marker that allows a request to be coalesced and cached. A request with any other consumer of notes always
-     * reaches the backend.
-     */
+    /** Marks a request that may be coalesced and cached. With any other consumer of notes, it reaches the backend. */
     static final Consumer<String> NO_NOTES = note -> {};
 
     private static final Logger LOG = LoggerFactory.getLogger(ResilientAuthBackend.class);
@@ -122,7 +119,6 @@ public final class ResilientAuthBackend implements AuthBackend {
         return backend.authorizerFor(account);
     }
 
-    /** @param authorizer the account's authorizer */
     CompletionStage<Boolean> checkAccess(
             Account account, Authorizer authorizer, AccessCheck check, Consumer<String> notes) {
         AccessCheck normalized = check.kind() == AccessCheck.Kind.VHOST && !backend.usesPeerHost()
@@ -204,10 +200,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         return result;
     }
 
-    /**
-     * Converts a failure. The message of an unexpected exception may quote a secret, so only its class and location are
-     * reported.
-     */
+    /** Converts a failure. Reports only an unexpected exception's class and location, as it may quote a secret. */
     private BackendUnavailableException toUnavailable(Throwable error) {
         Throwable cause = Causes.unwrap(error);
         if (cause instanceof BackendUnavailableException unavailable) {
@@ -235,7 +228,7 @@ public final class ResilientAuthBackend implements AuthBackend {
         return requests.sum();
     }
 
-    /** Returns the number of {@link #requestCount} that failed. */
+    /** Returns the number of failed requests, out of {@link #requestCount}. */
     public long failureCount() {
         return failures.sum();
     }

@@ -109,11 +109,7 @@ public final class ChangeCodec {
         }
     }
 
-    /**
-     * Reads one change.
-     *
-     * @throws CodecException if the bytes are not a valid change
-     */
+    /** Reads one change, or throws {@link CodecException} if the bytes are invalid. */
     public static DefinitionChange read(RecordReader in) {
         return read(in, in.getByte());
     }

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * empty.
  */
 public sealed interface DefinitionChange {
-    /** Applies the change to an image. */
     default AppliedChange applyTo(DefinitionsImage image) {
         ImageEdit edit = new ImageEdit(image);
         Outcome outcome = perform(edit);
@@ -35,7 +34,6 @@ public sealed interface DefinitionChange {
     /** Validates the change, and applies it to the edit. A refused change or a no-op leaves the edit untouched. */
     Outcome perform(ImageEdit edit);
 
-    /** The result of a change. */
     record AppliedChange(DefinitionsImage image, Outcome outcome, DefinitionsDelta delta) {}
 
     /** Creates a vhost with its predeclared exchanges, or changes its description and tags. */
@@ -87,7 +85,6 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Removes a user's permissions in a vhost. */
     record DeletePermission(UserName user, VhostName vhost) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -120,7 +117,6 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a policy. */
     record DeletePolicy(VhostName vhost, String name) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -136,7 +132,6 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes an operator policy. */
     record DeleteOperatorPolicy(VhostName vhost, String name) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -157,7 +152,6 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a parameter of a vhost. */
     record DeleteParameter(VhostName vhost, String component, String name) implements DefinitionChange {
         public DeleteParameter {
             ReservedNames.rejectIfReserved(ReservedNames.isReserved(component, name), component);
@@ -181,7 +175,6 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /** Deletes a global parameter. */
     record DeleteGlobalParameter(String name) implements DefinitionChange {
         public DeleteGlobalParameter {
             ReservedNames.rejectIfReserved(ReservedNames.isReservedGlobal(name), name);
@@ -275,10 +268,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /**
-     * Deletes an exchange with its bindings. With {@code ifUnused} it is refused if the exchange is the source of a
-     * binding.
-     */
+    /** Deletes an exchange with its bindings. With {@code ifUnused}, refused if it is the source of a binding. */
     record DeleteExchange(ExchangeName exchange, boolean ifUnused) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {
@@ -302,11 +292,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /**
-     * Declares a queue. Has no effect if one with the same properties and owner exists.
-     *
-     * @param owner the connection that owns an exclusive queue; null for other queues
-     */
+    /** Declares a queue, unless one with the same properties and owner exists. Only exclusive queues have an owner. */
     record DeclareQueue(QueueDefinition queue, @Nullable QueueOwner owner) implements DefinitionChange {
         public DeclareQueue {
             if (queue.isExclusive() != (owner != null)) {
@@ -328,10 +314,7 @@ public sealed interface DefinitionChange {
         }
     }
 
-    /**
-     * Deletes the queues and exchanges that were lost with their nodes, skipping those that do not exist. This change
-     * is never proposed on its own, but as part of a larger command.
-     */
+    /** Deletes any queues and exchanges that were lost with their nodes. Only proposed as part of a larger command. */
     record DeleteLost(List<QueueName> queues, List<ExchangeName> exchanges) implements DefinitionChange {
         @Override
         public Outcome perform(ImageEdit edit) {

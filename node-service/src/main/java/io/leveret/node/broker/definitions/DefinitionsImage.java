@@ -138,7 +138,6 @@ public final class DefinitionsImage {
         return inVhost(permissions, vhost).get(user);
     }
 
-    /** Returns the permissions of all users in a vhost. */
     public Collection<PermissionDefinition> permissions(VhostName vhost) {
         return inVhost(permissions, vhost).values();
     }
@@ -147,7 +146,6 @@ public final class DefinitionsImage {
         return inVhost(topicPermissions, vhost).get(new TopicKey(user, exchange));
     }
 
-    /** Returns the topic permissions of all users in a vhost. */
     public Collection<TopicPermissionDefinition> topicPermissions(VhostName vhost) {
         return inVhost(topicPermissions, vhost).values();
     }
@@ -238,12 +236,10 @@ public final class DefinitionsImage {
         return bindingsBySource(source);
     }
 
-    /** Returns the bindings whose destination is this queue. */
     public Set<BindingDefinition> bindingsTo(QueueName queue) {
         return bindingsByDestination(new Target(queue.vhost(), Kind.QUEUE, queue.value()));
     }
 
-    /** Returns the bindings whose destination is this exchange. */
     public Set<BindingDefinition> bindingsTo(ExchangeName exchange) {
         return bindingsByDestination(Target.of(exchange));
     }

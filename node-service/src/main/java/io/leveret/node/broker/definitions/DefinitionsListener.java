@@ -3,10 +3,6 @@ package io.leveret.node.broker.definitions;
 /** Receives each definition change exactly once and in order, on a single thread that must not be blocked. */
 @FunctionalInterface
 public interface DefinitionsListener {
-    /**
-     * Called after a change.
-     *
-     * @param image the definitions including {@code delta}
-     */
+    /** Called after a change, with an image that already includes it. */
     void onChanged(DefinitionsDelta delta, DefinitionsImage image);
 }

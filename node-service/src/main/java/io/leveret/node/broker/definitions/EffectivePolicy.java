@@ -7,8 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policy and the operator policy that apply to one queue or exchange, merged key by key. At most one of each
- * applies.
+ * The policy and the operator policy (at most one of each) of a queue or exchange, merged key by key.
  *
  * @param policy the name of the policy, or null
  * @param operatorPolicy the name of the operator policy, or null

@@ -12,10 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares a redeclaration with the existing object. Only arguments that affect behaviour are compared, and integers
- * are compared by value regardless of their width.
- */
+/** Compares a redeclaration with the existing object. Ignores arguments without effect, and integer widths. */
 public final class EquivalenceCheck {
 
     private static final List<String> QUEUE_ARGUMENTS = List.of(
@@ -105,10 +102,7 @@ public final class EquivalenceCheck {
                 : "the value '" + format(value) + "' of type '" + FieldTableCodec.typeName(value) + "'";
     }
 
-    /**
-     * Formats a value. Refusals are stored in the metadata, so the result must be the same on all nodes: it contains no
-     * object address or time zone.
-     */
+    /** Formats a value identically on all nodes (no addresses or time zones), as refusals are stored in metadata. */
     private static String format(@Nullable Object value) {
         if (value instanceof byte[] bytes) {
             return new String(bytes, StandardCharsets.UTF_8);

@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
  * equal bytes. Nesting is bounded, because the reader is recursive.
  */
 final class FieldValueCodec {
-    /**
-     * Maximum nesting depth. A nested table takes two levels, so this covers every depth that {@link FieldTableCodec}
-     * allows for clients, and JSON from the control API.
-     */
+    /** Maximum depth. Covers control API JSON and any client table, where each nested table takes two levels. */
     private static final int MAX_NESTING = 2 * FieldTableCodec.MAX_DEPTH + 2;
 
     private static final int NULL = 0;

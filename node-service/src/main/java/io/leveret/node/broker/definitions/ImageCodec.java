@@ -16,10 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pcollections.TreePMap;
 
-/**
- * Encodes all definitions, as a count and a list for each kind. Equal images have equal bytes. The enclosing snapshot
- * has a checksum, so an image has none.
- */
+/** Encodes all definitions, kind by kind. Equal images have equal bytes. The enclosing snapshot has the checksum. */
 public final class ImageCodec {
     private static final int VERSION = 1;
 
@@ -53,11 +50,7 @@ public final class ImageCodec {
         out.putList(image.bySource.values().stream().flatMap(Collection::stream).toList(), DefinitionCodec::write);
     }
 
-    /**
-     * Reads an image.
-     *
-     * @throws CodecException if the bytes are not a valid image
-     */
+    /** Reads an image, or throws {@link CodecException} if the bytes are invalid. */
     public static DefinitionsImage read(RecordReader in) {
         return read(in, DefinitionCodec::readParameter);
     }

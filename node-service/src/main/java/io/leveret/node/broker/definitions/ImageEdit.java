@@ -228,11 +228,7 @@ final class ImageEdit {
         queuesDeclared.add(queue);
     }
 
-    /**
-     * Deletes a queue with its bindings, and auto-delete exchanges that thereby lose their last binding.
-     *
-     * @return false if there is no such queue
-     */
+    /** Deletes a queue, its bindings, and auto-delete exchanges left unbound. Returns false if it does not exist. */
     boolean deleteQueue(QueueName name) {
         boolean existed = dropQueue(name);
         dropUnboundExchanges();
@@ -260,11 +256,7 @@ final class ImageEdit {
         return byDestination.getOrDefault(target, TreePSet.empty(BindingOrder.INSTANCE));
     }
 
-    /**
-     * Adds a binding.
-     *
-     * @return false if it exists already
-     */
+    /** Adds a binding. Returns false if it already exists. */
     boolean addBinding(BindingDefinition binding) {
         TreePSet<BindingDefinition> existing = bindingsFrom(binding.source());
         if (existing.contains(binding)) {
@@ -277,11 +269,7 @@ final class ImageEdit {
         return true;
     }
 
-    /**
-     * Removes a binding, and its source if that is an auto-delete exchange without further bindings.
-     *
-     * @return false if there is no such binding
-     */
+    /** Removes a binding, and its auto-delete source if now unbound. Returns false if there is no such binding. */
     boolean removeBinding(BindingDefinition binding) {
         boolean existed = dropBinding(binding);
         dropUnboundExchanges();

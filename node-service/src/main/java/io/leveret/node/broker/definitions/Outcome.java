@@ -9,7 +9,6 @@ public record Outcome(Kind kind, @Nullable Refusal refusal) {
     public static final Outcome UNCHANGED = new Outcome(Kind.UNCHANGED, null);
     public static final Outcome DELETED = new Outcome(Kind.DELETED, null);
 
-    /** The effect of a change on the image. */
     public enum Kind {
         CREATED,
         UPDATED,

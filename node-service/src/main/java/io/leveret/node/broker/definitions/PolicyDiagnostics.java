@@ -7,10 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Diagnoses why a stored policy does not work as written. Such a policy is retained, and does not affect others.
- * Deterministic.
- */
+/** Explains why a stored policy does not work as written. It is retained, and affects no others. Deterministic. */
 public final class PolicyDiagnostics {
     private PolicyDiagnostics() {}
 

@@ -44,11 +44,7 @@ public final class PolicyMatcher {
     private record PolicyNames(
             @Nullable String policy, @Nullable String operatorPolicy) {}
 
-    /**
-     * Compiles the policies of one vhost.
-     *
-     * @param policies the policies, of which unusable ones match nothing: see {@link PolicyDiagnostics}
-     */
+    /** Compiles the policies of one vhost. Unusable ones match nothing: see {@link PolicyDiagnostics}. */
     public PolicyMatcher(Collection<PolicyDefinition> policies, Collection<PolicyDefinition> operatorPolicies) {
         this(policies, operatorPolicies, warning -> {});
     }
@@ -91,10 +87,7 @@ public final class PolicyMatcher {
                 .toList();
     }
 
-    /**
-     * Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues: see
-     * {@link EffectivePolicy#mirroring}.
-     */
+    /** Returns the policy for a queue. The ha-* keys have no effect on exclusive and quorum queues. */
     public EffectivePolicy forQueue(QueueDefinition queue) {
         QueueType type = queue.type();
         if (type.ignoresPolicies() && DelayQueue.hasMarker(queue)) {

@@ -38,9 +38,8 @@ public record VhostReplicationState(
     }
 
     /**
-     * @param id a random id that both clusters share, which means that their message ids are comparable. Empty before
-     *     the first contact.
-     * @param term the number of promotions
+     * A pair of clusters, and its number of promotions ({@code term}). Both share the random id, which means that their
+     * message ids are comparable. The id is empty before the first contact.
      */
     public record Pair(String id, long term) {
         public static final Pair NONE = new Pair("", 0);

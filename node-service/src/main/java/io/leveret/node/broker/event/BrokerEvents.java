@@ -11,10 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Publishes events as messages: see docs/reference/events.md. A message has no body, and carries the event's fields as
- * headers. Thread-safe.
- */
+/** Publishes events as bodiless messages with their fields as headers: see docs/reference/events.md. Thread-safe. */
 public final class BrokerEvents {
     private static final int PERSISTENT = 2;
     private static final byte[] NO_BODY = {};
@@ -35,10 +32,7 @@ public final class BrokerEvents {
         this.watchEndNanos = clock.nanoTime();
     }
 
-    /**
-     * Returns this node's recent events. They are only collected for 30 seconds after each call, so collection stops if
-     * the reader dies.
-     */
+    /** Returns this node's recent events. Collection stops 30 seconds after the last call, in case the reader died. */
     public RecentItems<Message> watch() {
         watchEndNanos = clock.nanoTime() + WATCH_DURATION_NANOS;
         return recentEvents;
@@ -57,11 +51,7 @@ public final class BrokerEvents {
                         .isEmpty();
     }
 
-    /**
-     * Publishes an event that has just happened.
-     *
-     * @param kind the routing key, such as {@code queue.created}
-     */
+    /** Publishes an event that has just happened. Its kind, such as {@code queue.created}, is the routing key. */
     public void publish(String kind, Map<String, ?> fields) {
         long now = clock.currentTimeMillis();
         Map<String, Object> headers = new LinkedHashMap<>(fields);

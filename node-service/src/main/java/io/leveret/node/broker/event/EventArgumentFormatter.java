@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Formats arguments and client properties as RabbitMQ's events do: a list of strings such as {@code
- * {<<"x-max-length">>,long,5}}, each with name, type and value. Existing programs parse this format, so it must not
- * change. Deterministic.
+ * {<<"x-max-length">>,long,5}} (name, type, value). Other programs parse it, so it must not change. Deterministic.
  */
 public final class EventArgumentFormatter {
     private EventArgumentFormatter() {}

@@ -34,10 +34,8 @@ final class EventCollector {
     }
 
     /**
-     * Compares two states of a collection.
-     *
-     * @param onSet called with the previous and current state of each added or changed element
-     * @param onCleared called for each removed element
+     * Compares two states of a collection. Calls {@code onSet} with the old and new state of each added or changed
+     * element, and {@code onCleared} for each removed one.
      */
     static <K, T> void compare(
             Collection<T> before,

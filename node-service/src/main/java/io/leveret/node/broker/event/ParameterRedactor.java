@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Redacts passwords in parameter values: in URIs, such as those of shovels and upstreams, and in fields whose name
- * contains "password". Deterministic.
- */
+/** Redacts passwords in parameter values: in URIs, and in fields whose name contains "password". Deterministic. */
 public final class ParameterRedactor {
     private static final String PLACEHOLDER = "(hidden)";
 

@@ -103,7 +103,6 @@ final class SettingEvents {
                 "definition", policy.definition());
     }
 
-    /** Adds the events for vhost and global parameters. */
     void addParameterEvents() {
         Set<VhostName> vhosts = new TreeSet<>(before.vhosts().keySet());
         vhosts.addAll(after.vhosts().keySet());

@@ -11,12 +11,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bindings of a consistent-hash exchange. Each message is routed to one destination, which is always the same for
- * the same routing key (or header or property value). A binding key is a weight: a destination with weight 2 receives
- * twice as many values as one with weight 1.
+ * The bindings of a consistent-hash exchange. Routes each message to one destination, always the same one for a given
+ * routing key (or header or property value). A binding key is a weight: weight 2 receives twice as many values as
+ * weight 1.
  *
- * <p>Uses weighted rendezvous hashing: each destination computes a score for the value, and the lowest wins. Adding a
- * destination therefore only moves values to that destination. All nodes compute the same result.
+ * <p>Uses weighted rendezvous hashing: each destination scores the value, and the lowest score wins. Adding a
+ * destination therefore only moves values to it. All nodes compute the same result.
  */
 final class ConsistentHashTable implements BindingTable {
     static final String TYPE = "x-consistent-hash";

@@ -10,10 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An exchange with its current bindings, ready for routing. Creating one is no more expensive than routing one message.
- * Immutable.
- */
+/** An exchange with its current bindings. Creating one costs no more than routing one message. Immutable. */
 public final class Exchange {
     private static final Set<String> TYPES =
             Set.of("direct", "fanout", "topic", "headers", ConsistentHashTable.TYPE, DelayQueue.TYPE);
@@ -24,10 +21,8 @@ public final class Exchange {
     private final RouteDependency dependency;
 
     /**
-     * Creates an exchange for routing.
-     *
-     * @param alternate the exchange that receives unmatched messages; null if there is none
-     * @param bindings the bindings with this exchange as source, in {@link BindingOrder}
+     * Creates an exchange from its outgoing bindings, which must be in {@link BindingOrder}. Unmatched messages go to
+     * the {@code alternate} exchange, unless it is null.
      */
     public Exchange(
             ExchangeDefinition definition, @Nullable String alternate, NavigableSet<BindingDefinition> bindings) {
@@ -46,7 +41,7 @@ public final class Exchange {
         };
     }
 
-    /** Returns the type by which a delayed-message exchange routes, which is given in its arguments. */
+    /** Returns the type by which a delayed-message exchange routes. */
     private static String innerType(ExchangeDefinition exchange) {
         return exchange.arguments().get(DelayTable.TYPE_ARG) instanceof String inner ? inner : "direct";
     }

@@ -13,10 +13,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares and hashes header values by content: a string equals its bytes, and the width of a number is ignored.
- * Deterministic.
- */
+/** Compares and hashes header values by content: a string equals its bytes, and numeric width is ignored. */
 final class HeaderValues {
     private HeaderValues() {}
 
@@ -52,10 +49,7 @@ final class HeaderValues {
                 : BigDecimal.valueOf(number.longValue());
     }
 
-    /**
-     * Returns the bytes to hash. They must be the same on every node and in every release, or a value would move to
-     * another queue.
-     */
+    /** Returns the bytes to hash. They must match across nodes and releases, or values would change queues. */
     static byte[] toBytes(@Nullable Object value) {
         return value instanceof byte[] bytes ? bytes : format(value).getBytes(UTF_8);
     }

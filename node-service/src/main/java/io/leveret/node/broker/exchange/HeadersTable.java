@@ -9,10 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bindings of a headers exchange. The arguments of a binding are compared with the headers of a message.
- * {@code x-match} specifies how many must match: {@code all}, which is the default, or {@code any}. Arguments whose
- * names start with {@code x-} are only compared for {@code all-with-x} and {@code any-with-x}. An argument without a
- * value matches any value of the header. Numbers are compared by value.
+ * The bindings of a headers exchange. Compares a binding's arguments with a message's headers: {@code x-match} requires
+ * {@code all} (the default) or {@code any} to match. Arguments starting with {@code x-} only count for
+ * {@code all-with-x} and {@code any-with-x}. One without a value matches any value. Numbers are compared by value.
  */
 final class HeadersTable implements BindingTable {
     private static final String X_MATCH = "x-match";

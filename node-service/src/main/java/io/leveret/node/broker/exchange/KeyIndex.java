@@ -6,10 +6,8 @@ import io.leveret.node.broker.definitions.BindingOrder;
 import java.util.NavigableSet;
 
 /**
- * Searches the bindings of an exchange by key, in logarithmic time. It reads the sorted set of the definitions
- * directly, so a new binding requires no table to be rebuilt.
- *
- * @param bindings the bindings, in {@link BindingOrder}
+ * Searches the bindings of an exchange, which must be in {@link BindingOrder}, by key in logarithmic time. It reads the
+ * sorted set of the definitions directly, so a new binding requires no table to be rebuilt.
  */
 record KeyIndex(ExchangeName source, NavigableSet<BindingDefinition> bindings) {
     /** Adds the destinations of the bindings with exactly this key. */

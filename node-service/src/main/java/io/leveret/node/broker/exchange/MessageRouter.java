@@ -14,19 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class MessageRouter {
     private MessageRouter() {}
 
-    /**
-     * The result of routing one message.
-     *
-     * @param queues the distinct queue names, in the order in which they were found
-     */
+    /** The result of routing one message. The queue names are distinct, and in the order they were found. */
     public record Result(Set<String> queues, RouteDependency dependency) {}
 
-    /**
-     * Finds the destinations of a message.
-     *
-     * @param start the exchange to which the message was published
-     * @param exchanges looks up other exchanges by name, and returns null for a missing one, which is skipped
-     */
+    /** Routes a message published to {@code start}. Other exchanges are looked up by name, and skipped if null. */
     public static Result route(Exchange start, RoutingInput input, Function<String, @Nullable Exchange> exchanges) {
         Matches matches = new Matches();
         matches.addExchange(start.definition().name().value());

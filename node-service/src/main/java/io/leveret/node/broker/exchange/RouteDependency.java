@@ -1,9 +1,6 @@
 package io.leveret.node.broker.exchange;
 
-/**
- * The parts of a message that a route depends on, which determine whether it can be reused for another message. Each
- * constant includes those before it.
- */
+/** The message parts that a route depends on, which limit its reuse. Each constant includes those before it. */
 public enum RouteDependency {
     /** The route is the same for all messages, because it only involves fanout exchanges. */
     NOTHING,

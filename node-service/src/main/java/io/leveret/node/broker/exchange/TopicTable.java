@@ -7,12 +7,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bindings of a topic exchange. Keys consist of words separated by dots. In a binding key, {@code *} matches
- * exactly one word, and {@code #} matches zero or more.
+ * The bindings of a topic exchange. Keys are dot-separated words. In a binding key, {@code *} matches exactly one word,
+ * and {@code #} matches zero or more.
  *
- * <p>The sorted binding keys serve as a trie. A <i>path</i> is a prefix of a binding key, in which each word is
- * followed by a dot. A search advances all matching paths together, word by word, so its cost is words times paths for
- * any set of keys.
+ * <p>The sorted binding keys serve as a trie. A <i>path</i> is a key prefix in which each word is followed by a dot. A
+ * search advances all matching paths together, word by word, so it always costs words times paths.
  */
 final class TopicTable implements BindingTable {
     private static final String ONE_WORD = "*";

@@ -42,11 +42,7 @@ final class ByteSink {
         size += length;
     }
 
-    /**
-     * Writes a string with a one-byte length prefix.
-     *
-     * @throws FieldTableException if it has more than 255 bytes of UTF-8
-     */
+    /** Writes a string with a one-byte length. Throws {@link FieldTableException} above 255 bytes of UTF-8. */
     void writeShortString(String value) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > 255) {

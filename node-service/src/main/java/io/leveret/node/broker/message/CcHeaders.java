@@ -19,10 +19,7 @@ public final class CcHeaders {
 
     private CcHeaders() {}
 
-    /**
-     * Returns whether the encoded properties may contain CC or BCC. There are false positives but no false negatives,
-     * so the headers of most messages need not be decoded.
-     */
+    /** Returns whether CC or BCC may be present, without decoding. Allows false positives, but no false negatives. */
     public static boolean mayBePresentIn(byte[] header) {
         if (header.length < 2 || (header[0] & HEADERS_FLAG) == 0) {
             return false;
@@ -86,7 +83,6 @@ public final class CcHeaders {
                 : header;
     }
 
-    /** Returns the message without its BCC header. */
     public static Message withoutBcc(Message message) {
         byte[] header = withoutBcc(message.header());
         return header == message.header()

@@ -33,10 +33,8 @@ public final class DelayHeader {
     }
 
     /**
-     * Returns the message to route once its delay has elapsed. As in RabbitMQ's plugin the header is negated, so that
-     * consumers can see the delay, and no other exchange delays the message again.
-     *
-     * @param exchange the exchange that delayed the message
+     * Returns the message to route once its delay in {@code exchange} has elapsed. As in RabbitMQ's plugin, the header
+     * is negated, so that consumers can see the delay and no other exchange delays the message again.
      */
     public static Message afterDelay(Message message, String exchange) {
         MessageProperties properties = MessageProperties.of(message);

@@ -4,9 +4,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A field table value in its encoded form: type tag and content. Writing it to a table reproduces the same bytes. A
- * decoded value might not, because several tags are decoded to the same Java type. An immutable view of an array that
- * must not be modified.
+ * An encoded field table value: type tag and content. Unlike a decoded value, it is always written back as the same
+ * bytes (several tags decode to one Java type). An immutable view of an array that must not be modified.
  */
 public final class EncodedValue {
     /** The size of a table's type tag and length. */
@@ -16,22 +15,14 @@ public final class EncodedValue {
     private final int offset;
     private final int length;
 
-    /**
-     * Creates a view of a value in an array.
-     *
-     * @param bytes must contain one complete value in the given range
-     */
+    /** Creates a view of a range that holds exactly one complete value. */
     EncodedValue(byte[] bytes, int offset, int length) {
         this.bytes = bytes;
         this.offset = offset;
         this.length = length;
     }
 
-    /**
-     * Returns a copy of this table with the given fields prepended, replacing any of the same name.
-     *
-     * @throws IllegalStateException if the value is not a table
-     */
+    /** Returns a copy of this value, which must be a table, with the fields prepended and duplicates replaced. */
     public EncodedValue withFields(Map<String, ?> fields) {
         if (bytes[offset] != 'F') {
             throw new IllegalStateException("not a table, but of type " + (char) bytes[offset]);

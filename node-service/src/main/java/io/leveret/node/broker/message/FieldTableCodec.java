@@ -48,25 +48,16 @@ public final class FieldTableCodec {
         return value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte;
     }
 
-    /**
-     * Reads the content of a table, without its length.
-     *
-     * @throws FieldTableException if the bytes are not a valid table
-     */
+    /** Decodes the content of a table, without its length. Throws {@link FieldTableException} if it is invalid. */
     public static Map<String, @Nullable Object> decode(byte[] bytes, int offset, int length) {
         return readTable(ByteBuffer.wrap(bytes, offset, length), 0);
     }
 
-    /** Reads the content of a table, without its length. */
     public static Map<String, @Nullable Object> decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);
     }
 
-    /**
-     * Validates the content of a table without decoding it.
-     *
-     * @throws FieldTableException in the same cases as {@link #decode}
-     */
+    /** Validates the content of a table without decoding it. Throws in the same cases as {@link #decode}. */
     static void validate(byte[] bytes, int offset, int length) {
         skipEntries(ByteBuffer.wrap(bytes, offset, length), 0);
     }
@@ -127,10 +118,8 @@ public final class FieldTableCodec {
     }
 
     /**
-     * Returns the content of a modified table: the added fields, followed by the existing fields that are neither
-     * replaced nor removed, in their original order and encoding.
-     *
-     * @throws FieldTableException if the bytes are not a valid table, or in the same cases as {@link #encode}
+     * Returns the content of a modified table: the added fields, then the remaining ones in their original order and
+     * encoding. Throws in the same cases as {@link #decode} and {@link #encode}.
      */
     static byte[] splice(byte[] bytes, int offset, int length, Set<String> removedNames, Map<String, ?> addedFields) {
         ByteSink sink = new ByteSink();
@@ -148,10 +137,8 @@ public final class FieldTableCodec {
     }
 
     /**
-     * Returns the encoded elements of an array field, as many as {@link #decode} would return. Empty if the field is
-     * missing or not an array.
-     *
-     * @throws FieldTableException if the bytes are not a valid table
+     * Returns the encoded elements of an array field, as many as {@link #decode} would return, or none if the field is
+     * missing or not an array. Throws {@link FieldTableException} if the table is invalid.
      */
     static List<EncodedValue> arrayElements(byte[] bytes, int offset, int length, String field) {
         ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);

@@ -103,10 +103,8 @@ public final class IdRangeSet {
     }
 
     /**
-     * Returns the epoch of a range that lies within one epoch, as all ranges created by the broker do. Replication also
-     * creates ranges that span epochs, and reads them with {@link #forEachRange}.
-     *
-     * @throws IllegalStateException if the range spans epochs
+     * Returns the epoch of a range, or throws {@link IllegalStateException} if it spans epochs. Only replication
+     * creates such ranges, and it reads them with {@link #forEachRange}.
      */
     public long epoch(int range) {
         int offset = offsetOf(range);
@@ -217,10 +215,7 @@ public final class IdRangeSet {
         return remainder;
     }
 
-    /**
-     * Returns a new set with up to {@code length} ranges, starting at range {@code first}. Used to split a set that is
-     * too large for one message.
-     */
+    /** Returns up to {@code length} ranges from range {@code first}, to split a set across several messages. */
     public IdRangeSet slice(int first, int length) {
         int sliceLength = Math.max(0, Math.min(length, count - first));
         IdRangeSet slice = new IdRangeSet(sliceLength);

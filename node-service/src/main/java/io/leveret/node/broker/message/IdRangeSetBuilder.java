@@ -3,9 +3,8 @@ package io.leveret.node.broker.message;
 import java.util.Arrays;
 
 /**
- * Builds a {@link IdRangeSet} from ids or id ranges in any order. An id that directly follows the previous one extends
- * its range, and any other id starts a new range. {@link #build} sorts the ranges once, so the cost of adding does not
- * depend on the order. The builder is reusable after {@link #build}.
+ * Builds an {@link IdRangeSet} from ids or ranges in any order. Consecutive ids extend the last range. {@link #build}
+ * sorts the ranges once, so the cost of adding does not depend on the order. Reusable.
  */
 public final class IdRangeSetBuilder {
     private static final int STRIDE = IdRangeSet.STRIDE;
@@ -67,8 +66,7 @@ public final class IdRangeSetBuilder {
     }
 
     private void sort() {
-        // Natural merge sort: it needs no boxing, and typical input has only a few sorted sequences, so it takes few
-        // passes.
+        // Natural merge sort: it needs no boxing, and few passes, as typical input has few sorted runs.
         long[] from = ranges;
         long[] to = new long[ranges.length];
         boolean isMerged = false;
@@ -83,11 +81,7 @@ public final class IdRangeSetBuilder {
         coalesce();
     }
 
-    /**
-     * Merges pairs of sorted sequences from one array into the other.
-     *
-     * @return the number of remaining sequences
-     */
+    /** Merges pairs of sorted runs from one array into the other. Returns the number of remaining runs. */
     private int mergePass(long[] from, long[] to) {
         int start = 0;
         int runs = 0;

@@ -22,10 +22,8 @@ public final class Message {
     private final @Nullable PublishId publishId;
 
     /**
-     * @param header property flags and property list of the content header, exactly as on the wire (AMQP 0-9-1
-     *     §4.2.6.1), without class, weight and body size
-     * @param isPersistent whether a durable queue stores it, because delivery-mode is 2 or through
-     *     {@link #asPersistent}
+     * Creates a message. {@code header} holds the property flags and list exactly as on the wire (AMQP 0-9-1 §4.2.6.1),
+     * without class, weight and body size. {@code isPersistent} means that a durable queue stores it.
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
         this(exchange, routingKey, header, body, isPersistent, false, null);
@@ -48,10 +46,7 @@ public final class Message {
         this.publishId = publishId;
     }
 
-    /**
-     * Returns a copy with the given origin id, by which replicas detect a repeated publish even if the message is not
-     * on disk.
-     */
+    /** Returns a copy with the given publish id, by which replicas detect a resend even of a transient message. */
     public Message withPublishId(@Nullable PublishId id) {
         return new Message(exchange, routingKey, header, body, isPersistent, isShared, id);
     }

@@ -21,11 +21,7 @@ public final class MessageProperties {
         index.index(raw);
     }
 
-    /**
-     * Reads encoded properties.
-     *
-     * @throws FieldTableException if they are invalid, which never happens for an accepted message
-     */
+    /** Wraps encoded properties, or throws {@link FieldTableException}. Those of accepted messages are valid. */
     public static MessageProperties of(byte[] header) {
         return new MessageProperties(header);
     }

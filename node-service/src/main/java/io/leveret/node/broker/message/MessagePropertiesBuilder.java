@@ -5,10 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the encoded properties of a message, from scratch or from existing ones. Unchanged properties keep their
- * bytes, because a message id, for example, need not be UTF-8.
- */
+/** Builds encoded message properties. Unchanged ones keep their bytes, because strings need not be UTF-8. */
 public final class MessagePropertiesBuilder {
     private final Map<Property, Object> values = new EnumMap<>(Property.class);
 
@@ -32,11 +29,8 @@ public final class MessagePropertiesBuilder {
     }
 
     /**
-     * Removes some headers and adds others, replacing any of the same name. All other headers keep their bytes, because
-     * clients may depend on the exact type of a number or string.
-     *
-     * @throws FieldTableException if the existing headers are invalid, or an added value's type is not supported in a
-     *     table
+     * Removes some headers and adds or replaces others. The rest keep their bytes, because clients may depend on exact
+     * types. Throws {@link FieldTableException} for invalid existing headers or an unsupported value type.
      */
     public MessagePropertiesBuilder changeHeaders(Set<String> removedNames, Map<String, ?> addedHeaders) {
         byte[] existing = encodedHeaders();
@@ -90,9 +84,8 @@ public final class MessagePropertiesBuilder {
     }
 
     /**
-     * Encodes the properties for {@link Message#header}.
-     *
-     * @throws FieldTableException if a string is longer than 255 bytes, or a header's type is not supported in a table
+     * Encodes the properties for {@link Message#header}. Throws {@link FieldTableException} for a string of more than
+     * 255 bytes, or an unsupported header type.
      */
     public byte[] toBytes() {
         ByteSink sink = new ByteSink();

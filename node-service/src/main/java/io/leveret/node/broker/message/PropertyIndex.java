@@ -4,10 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Indexes the offset of each property in a raw content header. Reusable, so that the hot path does not allocate. Other
- * callers use {@link MessageProperties}.
- */
+/** Indexes the property offsets in a raw header, without allocating. For hot paths; see {@link MessageProperties}. */
 public final class PropertyIndex {
     private static final int ABSENT = -1;
     private static final byte[] EMPTY_HEADER = {0, 0};
@@ -20,10 +17,8 @@ public final class PropertyIndex {
     }
 
     /**
-     * Indexes the given header, replacing the previous one.
-     *
-     * @param header the raw properties, as described by {@link Message#header}
-     * @throws FieldTableException if the properties do not fill the array exactly
+     * Indexes a {@link Message#header}, replacing the previous one. Throws {@link FieldTableException} if the
+     * properties do not fill the array exactly.
      */
     public void index(byte[] header) {
         raw = header;
@@ -59,11 +54,7 @@ public final class PropertyIndex {
         return offsets[property.ordinal()] != ABSENT;
     }
 
-    /**
-     * Validates the headers table, if present.
-     *
-     * @throws FieldTableException if it is malformed
-     */
+    /** Validates the headers table, if present. Throws {@link FieldTableException} if it is malformed. */
     public void checkHeaders() {
         if (has(Property.HEADERS)) {
             FieldTableCodec.validate(raw, headersStart(), headersLength());

@@ -13,10 +13,8 @@ public record PublishId(int node, long boot, long channel, long number) {
     public static final int DEAD_LETTER_NODE = 0;
 
     /**
-     * Returns the id of a dead letter, which is stable across resends and leader changes of the source queue.
-     *
-     * @param source the incarnation of the source queue
-     * @param id the message's id in the source queue
+     * Returns the id of a dead letter, from the incarnation of its source queue and its message id there. The result is
+     * stable across resends and leader changes.
      */
     public static PublishId ofDeadLetter(long source, MessageId id) {
         return new PublishId(DEAD_LETTER_NODE, source, id.epoch(), id.index());

@@ -39,10 +39,8 @@ public final class RecordReader {
     }
 
     /**
-     * Creates a streaming reader that keeps one chunk at a time in memory.
-     *
-     * @param length the total size of all chunks
-     * @param chunks supplies the next non-empty chunk; only called while bytes remain
+     * Creates a streaming reader that holds one chunk at a time. The chunks must be non-empty and total {@code length}
+     * bytes. The supplier is only called while bytes remain.
      */
     public RecordReader(long length, Supplier<ByteBuffer> chunks) {
         this.chunks = chunks;
@@ -54,11 +52,7 @@ public final class RecordReader {
         this(bytes, 0, bytes.length);
     }
 
-    /**
-     * Creates a reader for the output of {@link RecordWriter#finishWithChecksum}.
-     *
-     * @throws CodecException if the checksum does not match
-     */
+    /** Reads the output of {@link RecordWriter#finishWithChecksum}. Throws {@link CodecException} on a mismatch. */
     public static RecordReader ofChecksummed(byte[] checksummed) {
         int length = checksummed.length - Integer.BYTES;
         if (length < 0) {
@@ -72,12 +66,7 @@ public final class RecordReader {
         return new RecordReader(checksummed, 0, length);
     }
 
-    /**
-     * Appends an array to the record. It must be read by one call of {@link #getRaw}, which returns it without a copy.
-     *
-     * @param trailingBytes the array, or null to append nothing
-     * @return this reader
-     */
+    /** Appends an array, unless it is null. It must be read by one {@link #getRaw}, which does not copy it. */
     public RecordReader withTrailer(byte @Nullable [] trailingBytes) {
         if (trailingBytes != null) {
             trailer = trailingBytes;
@@ -160,11 +149,7 @@ public final class RecordReader {
         return ByteBuffer.wrap(bytes, start, Long.BYTES).getLong();
     }
 
-    /**
-     * Skips {@code count} bytes.
-     *
-     * @return their offset in the array, which this call may have replaced
-     */
+    /** Skips {@code count} bytes and returns their offset in the array, which this call may have replaced. */
     private int skip(int count) {
         require(count);
         int start = position;
@@ -188,10 +173,7 @@ public final class RecordReader {
         throw new CodecException("a number has more than 64 bits");
     }
 
-    /**
-     * Reads an element count. Each element takes at least one byte, so a count above the number of remaining bytes is
-     * rejected. This limits the memory that corrupt input can allocate.
-     */
+    /** Reads an element count. Rejects one above the remaining bytes, so corrupt input cannot exhaust memory. */
     public int getCount() {
         long value = getVarint();
         if (value < 0 || value > Math.min(remaining(), Integer.MAX_VALUE)) {

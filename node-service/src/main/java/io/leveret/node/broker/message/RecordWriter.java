@@ -10,9 +10,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growable byte buffer that encodes the primitives of the record formats. Fixed-width numbers are big-endian, and
- * strings are UTF-8. Reusable: {@link #reset()} keeps the array. A writer with a sink emits its bytes in chunks, so the
- * output may be larger than memory. Not thread-safe.
+ * A growable buffer that encodes the primitives of the record formats: big-endian numbers and UTF-8 strings.
+ * {@link #reset()} keeps the array. With a sink it emits chunks, so the output may exceed memory. Not thread-safe.
  */
 public final class RecordWriter {
     private static final int INITIAL_CAPACITY = 256;
@@ -32,10 +31,8 @@ public final class RecordWriter {
     }
 
     /**
-     * Creates a streaming writer that buffers at most one chunk. Call {@link #flush} at the end.
-     *
-     * @param chunkBytes the maximum chunk size; a single array may exceed it
-     * @param sink receives the chunks in order; each is only valid during the call
+     * Creates a streaming writer; call {@link #flush} at the end. The sink receives the chunks in order, each valid
+     * only during the call. A chunk exceeds {@code chunkBytes} only if a single array does.
      */
     public RecordWriter(int chunkBytes, Consumer<ByteBuffer> sink) {
         this(new byte[Math.min(chunkBytes, INITIAL_CAPACITY)], chunkBytes, sink);
@@ -118,10 +115,7 @@ public final class RecordWriter {
         putVarint(id.index());
     }
 
-    /**
-     * Writes the ranges of a set, each delta-encoded against the previous one. Nearby ranges in the same epoch take two
-     * or three bytes.
-     */
+    /** Writes the delta-encoded ranges of a set. Nearby ranges in one epoch take only a few bytes each. */
     public void putRanges(IdRangeSet ids) {
         putVarint(ids.rangeCount());
         long[] previousEnd = {0, 0};

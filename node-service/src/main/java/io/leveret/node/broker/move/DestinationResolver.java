@@ -43,12 +43,7 @@ final class DestinationResolver {
         this.clock = clock;
     }
 
-    /**
-     * The result of routing one message.
-     *
-     * @param message the message as the queues will receive it
-     * @param failure the reason why the message cannot be moved; null if it has destination queues
-     */
+    /** The message as its destination queues will receive it, or the reason why it cannot be moved. */
     record MoveRoute(
             Message message,
             List<QueueHandle> queues,

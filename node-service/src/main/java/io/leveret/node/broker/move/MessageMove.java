@@ -52,9 +52,7 @@ final class MessageMove {
     private MoveSource moveSource;
     private boolean isCancelled;
 
-    /**
-     * @param permissionCheck supplies the reason why the user may no longer move these messages, or null if permitted
-     */
+    /** {@code permissionCheck} returns the reason why the user may no longer move these messages, or null. */
     MessageMove(
             QueueHandle source,
             DestinationResolver resolver,
@@ -79,10 +77,7 @@ final class MessageMove {
         executor.execute(this::open);
     }
 
-    /**
-     * Cancels the move. A batch that is already published is completed, so that no message ends up in two queues. May
-     * be called from any thread.
-     */
+    /** Cancels the move, but completes a published batch so that no message ends up in two queues. Thread-safe. */
     void cancel() {
         executor.execute(() -> {
             isCancelled = true;

@@ -44,9 +44,8 @@ public final class MessageMoveManager {
     /**
      * Starts a move. The caller must have validated the request and the user's permissions.
      *
-     * @param readyCount the number of ready messages in the source queue
      * @param loop preferably the loop of the source's leader, because messages are fetched one at a time
-     * @param permissionCheck called before each batch; returns the reason to stop the user's move, or null to continue
+     * @param permissionCheck called before each batch; returns the reason to stop the move, or null to continue
      * @throws BrokerException if the queue already has a running move, or this node has too many
      */
     public synchronized MoveView start(

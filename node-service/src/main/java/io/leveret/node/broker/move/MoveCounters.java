@@ -24,7 +24,6 @@ final class MoveCounters {
     private long movedCount;
     private volatile MoveView view;
 
-    /** @param initialReadyCount the number of ready messages when the move starts */
     MoveCounters(String id, String node, MoveRequest request, long startedAtMillis, long initialReadyCount) {
         this.id = id;
         this.node = node;
@@ -36,10 +35,7 @@ final class MoveCounters {
         updateView(MoveView.RUNNING, null);
     }
 
-    /**
-     * Returns how many more messages may be fetched. The total is capped at the initial ready count, so a move
-     * terminates even if its queue refills.
-     */
+    /** Returns how many more messages may be fetched. Capped by the initial ready count, in case the queue refills. */
     long remaining() {
         long skippedCount =
                 skippedByReason.values().stream().mapToLong(Long::longValue).sum();

@@ -34,7 +34,7 @@ final class MoveSender {
         this.confirms = confirms;
     }
 
-    /** @param route has no failure reason only if all its queues have confirmed the message */
+    /** The result for one delivery. The route has a failure unless all its queues have confirmed the message. */
     record SendResult(Delivery delivery, MoveRoute route) {}
 
     private record FillLevel(QueueSettings settings, long messages, long bytes) {

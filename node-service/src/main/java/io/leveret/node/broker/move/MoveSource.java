@@ -47,7 +47,7 @@ final class MoveSource implements Subscriber {
 
     private boolean isLeaderGone;
 
-    /** @param memory charged for each message of a batch; the caller releases it */
+    /** Each message of a batch is charged to {@code memory}, which the caller releases. */
     MoveSource(QueueHandle queue, SerialExecutor executor, MessagePool.Share memory) {
         this.memory = memory;
         this.queue = queue;
@@ -116,10 +116,7 @@ final class MoveSource implements Subscriber {
         return ids.build();
     }
 
-    /**
-     * Returns the unacked messages to their original positions, without marking them as redelivered or counting towards
-     * a delivery limit.
-     */
+    /** Requeues the unacked messages in place, without the redelivered flag or a count towards the delivery limit. */
     void close(Runnable onClosed) {
         batch.clear();
         if (subscription == null) {

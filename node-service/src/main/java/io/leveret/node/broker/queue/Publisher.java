@@ -3,7 +3,7 @@ package io.leveret.node.broker.queue;
 import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** The interface through which queues call back a channel or other publisher, always on its executor. */
+/** The callbacks from a queue to a channel or other publisher. Always invoked on the publisher's executor. */
 public interface Publisher {
     SerialExecutor executor();
 
@@ -23,18 +23,12 @@ public interface Publisher {
         return false;
     }
 
-    /**
-     * Called every second while a queue with pending publishes from this publisher
-     * {@linkplain QueueHandle#isStalled is stalled}.
-     */
+    /** Called every second while this publisher has pending publishes to a stalled queue. */
     default void onQueueStalled() {}
 
     /**
-     * Called with one queue's result for one publish, exactly once per call of {@link QueueHandle#publish}.
-     *
-     * @param number the sequence number passed to publish
-     * @param isConfirmed true if the queue holds the message with the guarantees of a confirm, or was deleted; false if
-     *     it refused the message or missed the publish deadline
+     * Called exactly once per {@link QueueHandle#publish}, with its sequence number. A publish is confirmed if the
+     * queue holds the message safely or was deleted, and not if the queue refused it or missed the deadline.
      */
     void onPublishResult(long number, boolean isConfirmed);
 }

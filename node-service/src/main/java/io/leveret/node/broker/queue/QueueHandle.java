@@ -19,10 +19,7 @@ public interface QueueHandle {
     /** Whether the queue was deleted. A redeclared queue has a new handle. May be called from any thread. */
     boolean isDeleted();
 
-    /**
-     * Whether a publish is likely to be delayed because the queue has no leader, or its leader is unresponsive. May be
-     * called from any thread.
-     */
+    /** Whether publishes are likely to be delayed, because the leader is missing or unresponsive. Thread-safe. */
     default boolean isStalled() {
         return false;
     }
@@ -53,10 +50,8 @@ public interface QueueHandle {
     void onPublisherClosed(Publisher publisher);
 
     /**
-     * Reports that dead letters of this publisher have permanently left their source queue and will not be resent.
-     * Called on the publisher's executor. The report may be lost.
-     *
-     * @param floor all dead letters before this id have also left
+     * Reports that these dead letters, and all before {@code floor}, have permanently left their source queue and will
+     * not be resent. Called on the publisher's executor. The report may be lost.
      */
     void onDeadLettersSettled(Publisher publisher, MessageId floor, IdRangeSet deadLetters);
 
@@ -67,20 +62,16 @@ public interface QueueHandle {
     CompletionStage<Subscription> subscribe(Subscriber subscriber, SubscriptionOptions options);
 
     /**
-     * Fetches one message for a passive subscription. The message, if any, is delivered to the subscriber before the
-     * stage completes.
-     *
-     * @return the number of ready messages remaining, or -1 if the queue was empty
+     * Fetches one message for a passive subscription, and delivers it before the stage completes. The result is the
+     * number of ready messages remaining, or -1 if the queue was empty.
      */
     CompletionStage<Long> get(Subscription subscription);
 
     CompletionStage<QueueCounts> counts();
 
     /**
-     * Returns the consumers' demand for messages. Does not count as use of the queue.
-     *
-     * @param onConsumersGone runs once on the queue's executor when the last consumer with a non-negative priority has
-     *     left, but only if this node leads the queue
+     * Returns the consumers' demand, without counting as use of the queue. If this node is the leader, the callback
+     * runs once on the queue's executor when the last consumer with a non-negative priority has left.
      */
     CompletionStage<QueueDemand> demand(Runnable onConsumersGone);
 

@@ -95,7 +95,6 @@ public record QueueSettings(
         return value instanceof Number ? ((Number) value).longValue() : defaultValue;
     }
 
-    /** Returns a copy without the length limits. */
     public QueueSettings withoutLengthLimits() {
         return new QueueSettings(
                 UNLIMITED,

@@ -3,10 +3,7 @@ package io.leveret.node.broker.queue;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.runtime.SerialExecutor;
 
-/**
- * The interface through which a queue calls a consumer. All methods except {@link #isWritable} are called on the
- * subscriber's executor.
- */
+/** The callbacks from a queue to a consumer. All except {@link #isWritable} run on the subscriber's executor. */
 public interface Subscriber {
     SerialExecutor executor();
 
@@ -16,18 +13,10 @@ public interface Subscriber {
      */
     boolean isWritable();
 
-    /**
-     * Delivers a message.
-     *
-     * @param number the sequence number within the subscription, starting at 1; identifies the delivery in
-     *     {@link Subscription#settle}
-     */
+    /** Delivers a message. Numbers start at 1, and identify the delivery in {@link Subscription#settle}. */
     void deliver(long number, Message message, boolean isRedelivered);
 
-    /**
-     * Whether {@link #onMessageId} must be called before each delivery. Read once, when the leader opens the
-     * subscription.
-     */
+    /** Whether {@link #onMessageId} must precede each delivery. Read once, when the leader opens the subscription. */
     default boolean needsMessageIds() {
         return false;
     }

@@ -15,25 +15,17 @@ public interface Subscription {
     void returnUndelivered(long number);
 
     /**
-     * Requests the message id of each delivery, so that acks remain valid after a leader change
-     * ({@link QueueHandle#settle}). Only transactional channels need this.
-     *
-     * @return a stage that completes when the ids of all earlier deliveries have arrived, or can no longer arrive
+     * Requests the message id of each delivery, so that transactional acks survive a leader change
+     * ({@link QueueHandle#settle}). Completes when the ids of all earlier deliveries have arrived, or no longer can.
      */
     CompletionStage<Void> requestMessageIds();
 
-    /**
-     * Adds the message ids of the unsettled delivery numbers from..to (inclusive) to the builder.
-     *
-     * @return the number of deliveries whose id is known
-     */
+    /** Adds the known message ids of the unsettled deliveries from..to (inclusive), and returns their count. */
     int collectMessageIds(long from, long to, IdRangeSetBuilder ids);
 
     /**
-     * Limits the unsettled deliveries, in addition to the prefetch option. A remote queue could otherwise send
-     * thousands of messages before {@link #pause} reaches it.
-     *
-     * @param maxUnsettled the limit, or 0 for none
+     * Limits the unsettled deliveries (0 for no limit), in addition to the prefetch option. A remote queue could
+     * otherwise send thousands of messages before {@link #pause} reaches it.
      */
     void setMaxUnsettled(int maxUnsettled);
 

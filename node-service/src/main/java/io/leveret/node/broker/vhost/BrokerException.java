@@ -1,9 +1,8 @@
 package io.leveret.node.broker.vhost;
 
 /**
- * Thrown when the broker refuses a client's request. {@code getMessage()} is the reply text that follows the name of
- * the reply code, such as {@code no queue 'q' in vhost '/'}. The AMQP channel maps it to a reply code and a channel or
- * connection error.
+ * Thrown when the broker refuses a client's request. The message is the reply text after the code's name, such as
+ * {@code no queue 'q' in vhost '/'}. The AMQP channel maps it to a reply code and a channel or connection error.
  */
 public final class BrokerException extends RuntimeException {
     private final Kind kind;

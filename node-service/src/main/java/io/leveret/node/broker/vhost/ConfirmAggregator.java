@@ -79,7 +79,7 @@ public final class ConfirmAggregator implements Publisher {
         }
     }
 
-    /** @param onDone receives the queues that refused the message, possibly during this call */
+    /** Publishes a message. {@code onDone} receives the queues that refused it, possibly during this call. */
     public void publish(
             PublishPath path, RoutedMessage routed, boolean isRedelivered, Consumer<List<QueueHandle>> onDone) {
         waiting.add(new PendingPublish(path, routed, isRedelivered, new Outcome(routed.destinationCount(), onDone)));

@@ -37,10 +37,8 @@ public final class DeadLetterConverter {
     }
 
     /**
-     * Reverses the most recent death in another queue. The headers are kept, so that consumers can count the attempts.
-     *
-     * @param currentQueue the queue that currently holds the dead letter
-     * @return null if {@code x-death} names no other queue
+     * Reverses the most recent death in a queue other than the current one, or returns null if {@code x-death} names
+     * none. The headers are kept, so that consumers can count the attempts.
      */
     public static @Nullable RequeueTarget findRequeueTarget(Message deadLetter, QueueName currentQueue) {
         for (Object entry : deathEntries(deadLetter)) {

@@ -112,10 +112,7 @@ final class DeadLetterPublisher implements DeadLetterSink {
         }
     }
 
-    /**
-     * Completes a dead letter. Inside {@link #deadLetter}, the callback is deferred, because the caller does not expect
-     * reentry.
-     */
+    /** Completes a dead letter. Inside {@link #deadLetter} the callback is deferred, to avoid reentry. */
     private void complete(InFlightLetter letter) {
         if (isInDeadLetterCall) {
             executor.execute(letter.onCommitted);

@@ -8,10 +8,7 @@ import io.leveret.node.broker.queue.core.DeadLetterSink;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 
-/**
- * Publishes the dead letters of the queues that this node leads to their dead-letter exchanges. Thread-safe; each sink
- * belongs to its queue's executor.
- */
+/** Publishes the dead letters of the queues that this node leads. Thread-safe. */
 public final class DeadLetterRouter {
 
     private final DeadLetterPublisher.Services services;
@@ -20,10 +17,7 @@ public final class DeadLetterRouter {
         services = new DeadLetterPublisher.Services(vhosts, definitions, new PolicyMatcherCache(), clock);
     }
 
-    /**
-     * Creates the sink for the dead letters of one queue during one leadership. All its methods run on the queue's
-     * executor.
-     */
+    /** Creates the dead-letter sink for one leadership of a queue. The sink is owned by the queue's executor. */
     public DeadLetterSink createSink(QueueName queue, DeadLetterSource source, SerialExecutor executor) {
         return new DeadLetterPublisher(services, queue, source, executor);
     }

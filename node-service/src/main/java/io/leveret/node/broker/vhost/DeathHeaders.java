@@ -35,12 +35,7 @@ final class DeathHeaders {
     /** A message prepared for the dead-letter exchange, with its {@code x-death} entries, most recent first. */
     record DeadLetter(Message message, List<Death> deaths) {}
 
-    /**
-     * One entry of {@code x-death}.
-     *
-     * @param fields the decoded entry
-     * @param encoded the value to write: an existing entry keeps its original encoding
-     */
+    /** One entry of {@code x-death}: its fields, and the value to write, which preserves an existing encoding. */
     record Death(Map<String, @Nullable Object> fields, Object encoded) {
         List<@Nullable Object> queueAndReason() {
             return Arrays.asList(fields.get("queue"), fields.get("reason"));
@@ -103,12 +98,7 @@ final class DeathHeaders {
         }
     }
 
-    /**
-     * Returns the queues in which the dead letter would form a cycle: it has been in them before, and no consumer has
-     * rejected it since.
-     *
-     * @param queues the queues to which it was routed
-     */
+    /** Returns the queues that would form a cycle: the message has been in them, and was not rejected since. */
     static List<String> findCycles(DeadLetter deadLetter, Reason cause, List<String> queues) {
         return reasonName(cause).equals(REJECTED)
                 ? List.of()
@@ -186,10 +176,7 @@ final class DeathHeaders {
         return entry;
     }
 
-    /**
-     * Adds the entry at the front. If one with the same queue and reason exists, increments its count and moves it
-     * instead.
-     */
+    /** Adds the entry at the front, or increments and moves an existing one with the same queue and reason. */
     private static void recordDeath(List<Death> deaths, Map<String, @Nullable Object> entry) {
         for (int i = 0; i < deaths.size(); i++) {
             Map<String, @Nullable Object> existing = deaths.get(i).fields();

@@ -16,7 +16,7 @@ final class DefinitionSubmitter {
     private final Definitions definitions;
     private final String author;
 
-    /** @param author as in {@link Definitions#submit(DefinitionChange, String)} */
+    /** Changes are attributed to {@code author}: see {@link Definitions#submit(DefinitionChange, String)}. */
     DefinitionSubmitter(Definitions definitions, String author) {
         this.definitions = definitions;
         this.author = author;
@@ -35,10 +35,7 @@ final class DefinitionSubmitter {
                 .exceptionallyCompose(error -> failed(translate(error)));
     }
 
-    /**
-     * Waits until the definitions have reached all nodes. Used when a declaration finds an existing object, because the
-     * original declaration may still be propagating.
-     */
+    /** Waits until the definitions reach all nodes. An object that already exists here may still be propagating. */
     CompletionStage<Void> awaitPropagation() {
         return translateFailure(definitions.whenPropagated());
     }

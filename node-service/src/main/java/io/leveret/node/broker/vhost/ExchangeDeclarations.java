@@ -36,7 +36,7 @@ final class ExchangeDeclarations {
         this.submitter = submitter;
     }
 
-    /** @param absentError the exception to fail with if the exchange does not exist; null if it may be created */
+    /** Declares an exchange. If {@code absentError} is not null, fails with it instead of creating the exchange. */
     CompletionStage<Void> declare(ExchangeDefinition requested, @Nullable RuntimeException absentError) {
         ExchangeDefinition exchange = withoutLineBreaks(requested);
         if (!Exchange.isKnownType(exchange.type())) {

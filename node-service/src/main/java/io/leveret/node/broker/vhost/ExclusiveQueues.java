@@ -66,10 +66,7 @@ final class ExclusiveQueues {
 
     /** The queues of one owner. Modified only under the lock of its map entry, or after its removal. */
     private final class OwnedQueues {
-        /**
-         * Each future completes with true if the outcome of the queue's declarations is known, and false if one may
-         * still take effect.
-         */
+        /** Per queue, completes with whether its declarations are resolved; false if one may still take effect. */
         private final Map<QueueName, CompletableFuture<Boolean>> names = new HashMap<>();
 
         private int pruneThreshold = MIN_PRUNE_THRESHOLD;
@@ -82,9 +79,7 @@ final class ExclusiveQueues {
             }
         }
 
-        /**
-         * Removes queues that were deleted, expired or auto-deleted while the connection was open. Returns the rest.
-         */
+        /** Removes the queues that have been deleted or have expired, and returns the rest. */
         Set<QueueName> pruneDeleted() {
             names.entrySet()
                     .removeIf(entry -> entry.getValue().getNow(false)

@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * While tracing is on, copies every message published or delivered in a vhost to the exchange
- * {@code amq.rabbitmq.trace}. Each copy has the routing key {@code publish.}exchange or {@code deliver.}queue, and
- * headers that describe the message. Thread-safe.
+ * While tracing is on, copies each message published or delivered in a vhost to {@code amq.rabbitmq.trace}, with the
+ * routing key {@code publish.}exchange or {@code deliver.}queue, and descriptive headers. Thread-safe.
  */
 public final class Firehose {
     private static final String EXCHANGE = "amq.rabbitmq.trace";
@@ -26,7 +25,6 @@ public final class Firehose {
     private final Definitions definitions;
     private final Consumer<Message> publisher;
 
-    /** @param publisher publishes the trace messages */
     Firehose(String node, VhostName vhost, Definitions definitions, Consumer<Message> publisher) {
         this.node = node;
         this.vhost = vhost;
@@ -92,10 +90,7 @@ public final class Firehose {
         }
     }
 
-    /**
-     * Encodes the trace headers. They nest the message's headers two levels deeper; if that is too deep, the properties
-     * are omitted.
-     */
+    /** Encodes the trace headers. Omits the message's properties if two more levels would nest them too deeply. */
     private static byte[] encodeHeaders(Map<String, Object> headers) {
         try {
             return MessageProperties.builder().headers(headers).toBytes();

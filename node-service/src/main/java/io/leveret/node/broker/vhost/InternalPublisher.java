@@ -5,10 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Publishes the broker's own messages, such as traces. They must not slow down clients, so they are dropped when the
- * queues cannot keep up. Thread-safe.
- */
+/** Publishes traces and events. Drops them if the queues lag, so that clients are not slowed down. Thread-safe. */
 final class InternalPublisher {
     private static final Logger LOG = LoggerFactory.getLogger(InternalPublisher.class);
     private static final long MAX_IN_FLIGHT_BYTES = 32 << 20;

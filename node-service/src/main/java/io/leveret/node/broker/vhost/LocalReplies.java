@@ -19,7 +19,7 @@ public final class LocalReplies implements ReplyRoutes {
     private final AtomicLong sequence = new AtomicLong();
     private final ConcurrentMap<Long, Registration> registrations = new ConcurrentHashMap<>();
 
-    /** @param nodeNumber supplies this node's number whenever a channel registers */
+    /** {@code nodeNumber} supplies this node's number whenever a channel registers. */
     public LocalReplies(Randomness randomness, IntSupplier nodeNumber) {
         this.randomness = randomness;
         this.nodeNumber = nodeNumber;

@@ -76,9 +76,8 @@ public final class PublishMemory {
     }
 
     /**
-     * Reserves the {@link #copyCost} of a fanout, after earlier reservations. {@link #charge} must follow.
-     *
-     * @return null if the bytes are reserved now. Otherwise a future that completes on the executor, and may be cancelled there
+     * Reserves the {@link #copyCost} of a fanout, in FIFO order; {@link #charge} must follow. Returns null if reserved
+     * immediately, or else a future that completes on the executor and may be cancelled there.
      */
     public @Nullable CompletableFuture<Void> reserveCopies(long bytes) {
         if (!isClaiming && waiters.isEmpty() && claim(bytes)) {
@@ -137,11 +136,8 @@ public final class PublishMemory {
     }
 
     /**
-     * Charges a publish that is about to be sent.
-     *
-     * @param messageBytes 0 if the caller accounts for the message elsewhere
-     * @param isReserved whether its copies were reserved with {@link #reserveCopies}
-     * @param isStalled the result of {@link RoutedMessage#isStalled}
+     * Charges a publish that is about to be sent. {@code messageBytes} is 0 if the caller accounts for the message
+     * elsewhere, and {@code isReserved} means that {@link #reserveCopies} was called for it.
      */
     public Charge charge(int messageBytes, RoutedMessage routed, boolean isReserved, boolean isStalled) {
         Charge charge = new Charge(messageBytes, costPerCopy(routed), routed.destinationCount(), isReserved);
@@ -173,10 +169,7 @@ public final class PublishMemory {
         addBody(bytes, isStalled);
     }
 
-    /**
-     * Releases a complete or abandoned body. The memory stays reserved until {@link #syncWithPool}, so that the publish
-     * can take it over.
-     */
+    /** Releases a body. Its memory stays reserved until {@link #syncWithPool}, so the publish can take it over. */
     public void releaseBody(int bytes, boolean isStalled) {
         addBody(-bytes, isStalled);
     }

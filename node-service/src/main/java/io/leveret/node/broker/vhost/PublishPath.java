@@ -46,7 +46,7 @@ public final class PublishPath {
     /** Assigns each copy of a message the sequence number under which its result is reported. */
     @FunctionalInterface
     public interface SequenceAssigner {
-        /** @param queue null for a direct reply */
+        /** Returns the sequence number for the copy sent to a queue, which is null for a direct reply. */
         long numberFor(@Nullable QueueHandle queue, Message message);
     }
 
@@ -128,10 +128,7 @@ public final class PublishPath {
         return image;
     }
 
-    /**
-     * Completes when a message that failed on stale definitions should be retried. Fails with a
-     * {@link BrokerException}.
-     */
+    /** Completes when stale definitions are current again, or fails with a {@link BrokerException}. */
     public CompletionStage<?> whenCurrent() {
         return DefinitionSubmitter.whenCurrent(router.definitions());
     }
@@ -191,8 +188,6 @@ public final class PublishPath {
     /**
      * Traces, counts and sends a message. Called on the publisher's executor, even for an unroutable message.
      * {@link RoutedMessage#destinationCount} results follow, possibly during this call.
-     *
-     * @param isRedelivered see {@link QueueHandle#publishRedelivered}
      */
     public void send(Publisher publisher, SequenceAssigner assigner, RoutedMessage routed, boolean isRedelivered) {
         List<QueueHandle> queues = routed.queues();

@@ -18,9 +18,7 @@ public enum PublishSource {
     CLIENT(Rule.values()),
     /** The HTTP API. Blocked by alarms, unlike in RabbitMQ, so that scripts cannot fill the disk. */
     HTTP(Rule.values()),
-    /**
-     * A shovel or federation link. A broker has already accepted its messages, and a remote source limits their size.
-     */
+    /** A shovel or federation link. Its messages were already accepted, and a remote source limits their size. */
     BRIDGE(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, STANDBY_COPY, REPLIES, TRACING, STATISTICS),
     /** A shovel from another cluster's standby queue. Its messages are not copied again, which would create a loop. */
     STANDBY(LEASE, PERMISSIONS, ALARMS, INTERNAL_EXCHANGES, REPLIES, TRACING, STATISTICS),
@@ -30,9 +28,7 @@ public enum PublishSource {
     MOVE(LEASE, ALARMS),
     /** A restore by the operator, which reinstates the saved messages unchanged. */
     RESTORE(ALARMS),
-    /**
-     * Dead letters. They have no client to report a refusal to, and expiry must keep freeing memory during an alarm.
-     */
+    /** Dead letters. No client could be notified of a refusal, and expiry must free memory even during an alarm. */
     DEAD_LETTER(LEASE),
     /** A trace or event. Not blocked by alarms, since it may report the alarm itself. */
     NOTICE;

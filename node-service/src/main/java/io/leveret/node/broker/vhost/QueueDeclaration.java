@@ -2,11 +2,7 @@ package io.leveret.node.broker.vhost;
 
 import java.util.Map;
 
-/**
- * The parameters of queue.declare.
- *
- * @param isServerNamed whether {@link VirtualHost#generateName} created the name, so it may have the reserved prefix
- */
+/** The parameters of queue.declare. A server-generated name may have the reserved prefix. */
 public record QueueDeclaration(
         String name,
         boolean isServerNamed,

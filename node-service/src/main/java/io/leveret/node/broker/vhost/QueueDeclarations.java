@@ -54,10 +54,7 @@ final class QueueDeclarations {
         this.exclusives = exclusives;
     }
 
-    /**
-     * Declares a queue, after waiting for any pending deletion. A client that reconnects may redeclare its exclusive
-     * queues while those of its old connection are still being deleted.
-     */
+    /** Declares a queue after any pending deletion, since a reconnecting client may redeclare exclusive queues. */
     CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner) {
         CompletableFuture<?> deletion = exclusives.pendingDeletion(name(requested));
         if (deletion == null) {
@@ -72,10 +69,7 @@ final class QueueDeclarations {
         });
     }
 
-    /**
-     * Retries if the queue disappears while its counts are being fetched, as a transient queue does when its node
-     * fails. Another client may have redeclared it by then.
-     */
+    /** Retries if the queue disappears while its counts are fetched, as a transient one does when its node fails. */
     private CompletionStage<DeclaredQueue> declare(QueueDeclaration requested, String owner, int attemptsLeft) {
         if (isStale()) {
             return whenCurrent().thenCompose(current -> declare(requested, owner, attemptsLeft));
@@ -102,9 +96,7 @@ final class QueueDeclarations {
                 || !Objects.equals(previous, services.queues().find(name));
     }
 
-    /**
-     * Checks that a declaration is equivalent to the existing queue. Fails with {@code absentError} if there is none.
-     */
+    /** Checks that a declaration is equivalent to the existing queue. Fails with the given error if there is none. */
     CompletionStage<DeclaredQueue> declareExisting(
             QueueDeclaration requested, String owner, RuntimeException absentError) {
         if (isStale()) {

@@ -7,13 +7,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The address of a channel that uses direct reply-to, on any node. Its {@link #name} is the reply_to of the client's
- * requests; responders publish to it through the default exchange. The name cannot be guessed, because the key is
- * random.
- *
- * @param node the number of the node that the requesting client is connected to
- * @param number identifies the consumer on that node
- * @param key a random string of 22 characters
+ * The address of a channel that uses direct reply-to: its node's number, the consumer's number on that node, and a
+ * random key of 22 characters that makes it unguessable. Its {@link #name} is the reply_to of the client's requests;
+ * responders publish to it through the default exchange.
  */
 public record ReplyAddress(int node, long number, String key) {
     /** The pseudo-queue name that a client consumes from, and sends as reply_to, to use direct reply-to. */

@@ -12,13 +12,11 @@ public interface ReplyRoutes {
     /** Registers a channel for replies, and returns its address. */
     ReplyAddress open(ReplyConsumer consumer);
 
-    /** Unregisters a channel. */
     void close(ReplyAddress address);
 
     /**
-     * Delivers a message to the channel, preserving call order. Called on the publisher's executor. One positive result
-     * follows, possibly during this call, when the message has left this node or been dropped. Until then it counts
-     * against the publisher's limit.
+     * Delivers a message in call order, on the publisher's executor. One positive result follows, possibly during this
+     * call, once the message has left this node or been dropped. Until then it counts against the publisher's limit.
      */
     void deliver(Publisher publisher, long number, ReplyAddress address, Message message);
 

@@ -20,9 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the exchanges that this node has routed through, and their routing results. The content belongs to one image
- * of the definitions, and is discarded when the image changes. Thread-safe. Bound: {@link #MAX_BYTES} of routes across
- * all vhosts, above which the cache is cleared.
+ * Caches the exchanges that this node has routed through, and their routes, until the definitions change. Thread-safe.
+ * Bound: {@link #MAX_BYTES} of routes across all vhosts, above which the cache is cleared.
  */
 final class RouteCache {
     /** Enough for about 40,000 single-queue routes. */

@@ -4,13 +4,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import java.util.List;
 
-/**
- * A message and its destinations.
- *
- * @param message the message to pass to the queues
- * @param queues the destination queues, without duplicates; empty for an unroutable message or a direct reply
- * @param replies the direct reply-to addresses that receive the message
- */
+/** A message with its distinct destination queues and direct reply-to addresses. Both are empty if unroutable. */
 public record RoutedMessage(Message message, List<QueueHandle> queues, List<ReplyAddress> replies) {
     public RoutedMessage(Message message, List<QueueHandle> queues) {
         this(message, queues, List.of());
@@ -31,7 +25,6 @@ public record RoutedMessage(Message message, List<QueueHandle> queues, List<Repl
         return false;
     }
 
-    /** Returns a copy with a different message and the same destinations. */
     public RoutedMessage withMessage(Message other) {
         return new RoutedMessage(other, queues, replies);
     }

@@ -43,11 +43,7 @@ final class Router {
         return services.definitions();
     }
 
-    /**
-     * Finds the destinations of a message.
-     *
-     * @param rejectInternal whether publishing to an internal exchange is forbidden
-     */
+    /** Finds the destinations of a message. If {@code rejectInternal} is set, an internal exchange is an error. */
     RoutedMessage route(Message message, DefinitionsImage image, boolean rejectInternal) {
         boolean mayHaveCcHeaders = CcHeaders.mayBePresentIn(message.header());
         if (message.exchange().isEmpty()) {

@@ -1,8 +1,6 @@
 package io.leveret.node.broker.vhost;
 
-/**
- * Thrown when this node cannot route because its definitions may be stale. Retry after {@link PublishPath#whenCurrent}.
- */
+/** Thrown when routing is refused on possibly stale definitions. Retry after {@link PublishPath#whenCurrent}. */
 public final class StaleDefinitionsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

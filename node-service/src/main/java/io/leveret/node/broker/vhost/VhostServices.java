@@ -4,11 +4,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
 
-/**
- * The services that all vhosts use.
- *
- * @param timers runs delayed retries
- */
+/** The services that all vhosts use. Delayed retries run on {@code timers}. */
 public record VhostServices(
         Definitions definitions,
         QueueDirectory queues,

@@ -47,7 +47,6 @@ public final class VirtualHost {
     private final QueueDeclarations queues;
     private final ExchangeDeclarations exchanges;
 
-    /** @param declareCount counts queue declarations */
     VirtualHost(
             VhostName name,
             VhostServices services,
@@ -152,11 +151,7 @@ public final class VirtualHost {
         return declareQueue(request, owner, null);
     }
 
-    /**
-     * Declares a queue for a user who may not be allowed to create it.
-     *
-     * @param absentError the exception to fail with if there is no such queue; null if the user may create it
-     */
+    /** Declares a queue. If {@code absentError} is not null, fails with it instead of creating the queue. */
     public CompletionStage<DeclaredQueue> declareQueue(
             QueueDeclaration request, String owner, @Nullable RuntimeException absentError) {
         declareCount.increment();
@@ -187,9 +182,7 @@ public final class VirtualHost {
         return queues.open(queueName(queue), owner);
     }
 
-    /**
-     * Returns the queue, or null if it is unknown locally or locked by another owner. Fast path for {@link #openQueue}.
-     */
+    /** Fast path for {@link #openQueue}. Returns null if the queue is unknown locally or has another owner. */
     public @Nullable QueueHandle findQueue(String queue, String owner) {
         return queues.find(queueName(queue), owner);
     }
@@ -228,11 +221,7 @@ public final class VirtualHost {
         return declareExchange(exchange, null);
     }
 
-    /**
-     * Declares an exchange for a user who may not be allowed to create it.
-     *
-     * @param absentError the exception to fail with if there is no such exchange; null if the user may create it
-     */
+    /** Declares an exchange. If {@code absentError} is not null, fails with it instead of creating the exchange. */
     public CompletionStage<Void> declareExchange(ExchangeDefinition exchange, @Nullable RuntimeException absentError) {
         return exchanges.declare(exchange, absentError);
     }

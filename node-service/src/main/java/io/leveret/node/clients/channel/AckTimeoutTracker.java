@@ -23,7 +23,7 @@ final class AckTimeoutTracker {
     private int head;
     private int markCount;
 
-    /** @param timeoutMillis must be positive */
+    /** Creates a tracker for a positive timeout. */
     AckTimeoutTracker(long timeoutMillis) {
         this.timeoutMillis = timeoutMillis;
     }
@@ -41,12 +41,7 @@ final class AckTimeoutTracker {
         return Math.max(MIN_INTERVAL_NANOS, toNanos(timeoutMillis) / MARKS_PER_TIMEOUT);
     }
 
-    /**
-     * Returns whether the oldest unsettled delivery is overdue, and records a mark if one is due.
-     *
-     * @param oldestTag tag of the oldest unsettled delivery, or 0 if there is none
-     * @param nextTag tag of the next delivery
-     */
+    /** Returns whether the oldest unsettled delivery (tag 0 if none) is overdue, and records a mark if one is due. */
     boolean checkOverdue(long nowNanos, long oldestTag, long nextTag) {
         while (markCount > 0 && (oldestTag == 0 || markTags[head] <= oldestTag)) {
             head = (head + 1) % MAX_MARKS;

@@ -43,8 +43,8 @@ public final class ChannelCommands {
     }
 
     /**
-     * @param protocolErrors the exception type that commands may throw besides those known to
-     *     {@link ClientErrorMapper}; any other exception is a bug, and closes the connection
+     * Commands may throw {@code protocolErrors} and the exceptions known to {@link ClientErrorMapper}. Any other is a
+     * bug, and closes the connection.
      */
     public ChannelCommands(ConnectionContext context, Runner runner, Class<? extends RuntimeException> protocolErrors) {
         this.context = context;
@@ -117,7 +117,7 @@ public final class ChannelCommands {
         }
     }
 
-    /** See {@link ChannelContext#await}. */
+    /** Implements {@link ChannelContext#await}. */
     public <T extends @Nullable Object> void await(
             CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure) {
         isSuspended = true;

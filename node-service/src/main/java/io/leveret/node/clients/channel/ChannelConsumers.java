@@ -89,7 +89,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         channelPrefetch.setLimit(0); // as in RabbitMQ, the last call wins
     }
 
-    /** @param onOpened receives the consumer tag before the first delivery */
+    /** Starts a consumer. {@code onOpened} receives its tag before the first delivery. */
     public void consume(ConsumeRequest request, Consumer<String> onOpened) {
         String name = request.queue();
         boolean isDirectReplyTo = name.equals(ReplyAddress.PSEUDO_QUEUE);
@@ -162,8 +162,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
             }
             onCancelled.run();
         } else if (session.options().isNoAck()) {
-            // The queue treats in-flight deliveries as settled, so the client must receive them before cancel-ok. The
-            // response to counts() arrives after them.
+            // In-flight deliveries are already settled, so they must precede cancel-ok. counts() completes after them.
             session.cancelAtQueue();
             Consumer<@Nullable Object> finish = ignored -> {
                 session.cancel();
@@ -188,7 +187,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
     }
 
-    /** @param callback receives the message, or null if none is ready */
+    /** Fetches one message. The callback receives null if none is ready. */
     public void get(String name, boolean isNoAck, Consumer<@Nullable GetResult> callback) {
         context.permissions().checkReadQueue(context.queueName(name));
         QueueHandle cached = context.vhost().findQueue(name, context.owner());

@@ -7,17 +7,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The interface through which a channel's components respond to the client, and suspend the channel while they wait for
- * the cluster. Used on the connection's event loop.
- */
+/** Lets a channel's components respond to the client, and suspend the channel. Used on the connection's event loop. */
 public interface ChannelContext {
     int number();
 
     /** Returns the connection's name, followed by the channel number in parentheses. */
     String name();
 
-    /** @param isMultiple whether the confirm covers all unconfirmed publishes up to this tag */
+    /** Sends an ack or nack for a publish or, if {@code isMultiple}, for all unconfirmed ones up to this tag. */
     void confirm(long tag, boolean isMultiple, boolean isConfirmed);
 
     /** Returns an unroutable mandatory message to the client. */
@@ -37,10 +34,7 @@ public interface ChannelContext {
     /** False once the channel is closing or closed. */
     boolean isOpen();
 
-    /**
-     * Runs a command that starts with permission checks, suspending the channel while a backend is queried. Does
-     * nothing once the channel is closed.
-     */
+    /** Runs a command if the channel is open, and suspends the channel while a permission check awaits a backend. */
     default void runAuthorized(Runnable command) {
         try {
             if (isOpen()) {
@@ -62,11 +56,8 @@ public interface ChannelContext {
     }
 
     /**
-     * Suspends the channel until the stage completes. Its later commands wait; other channels are unaffected.
-     *
-     * @param onSuccess continues the command
-     * @param onFailure returns true if it has handled the failure, and may throw a different exception; otherwise the
-     *     failure closes the channel
+     * Suspends this channel's commands until the stage completes, and then continues with {@code onSuccess}. A failure
+     * closes the channel, unless {@code onFailure} returns true; it may also throw a different exception.
      */
     <T extends @Nullable Object> void await(
             CompletionStage<T> stage, Consumer<T> onSuccess, Predicate<Throwable> onFailure);

@@ -38,7 +38,7 @@ final class ChannelPrefetch {
 
     private Cancellable turnTimer = () -> {};
 
-    /** @param consumers a live view of the channel's consumers */
+    /** {@code consumers} must be a live view of the channel's consumers. */
     ChannelPrefetch(SerialExecutor executor, Collection<ConsumerSession> consumers) {
         this.executor = executor;
         this.consumers = consumers;

@@ -76,11 +76,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     private boolean isAwaitingLease;
     private boolean isClosed;
 
-    /**
-     * A message received from the client, with its publish flags.
-     *
-     * @param isPlain true if no property needs validation: there are no headers, expiration, user id or direct reply-to
-     */
+    /** A message from the client. It is plain if it has no headers, expiration, user id or direct reply-to to check. */
     public record IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {}
 
     /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
@@ -153,9 +149,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         admit(publish, dispatchCallback, false);
     }
 
-    /**
-     * Validates and routes a message. This is the first half of {@link #publish}, and {@link #dispatch} is the second.
-     */
+    /** Validates and routes a message. This is the first half of {@link #publish}; see {@link #dispatch}. */
     public void admit(IncomingPublish publish, Consumer<RoutedMessage> onRouted) {
         admitAuthorized(publish, (ignored, routed) -> onRouted.accept(routed), false);
     }
@@ -216,10 +210,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         return response.thenCompose(stage -> stage);
     }
 
-    /**
-     * Sends or buffers a routed message, as the second half of {@link #publish}. Suspends the channel while there is no
-     * capacity.
-     */
+    /** Sends or buffers a routed message, the second half of {@link #publish}. May suspend the channel. */
     public void dispatch(IncomingPublish publish, RoutedMessage routed) {
         RoutedMessage addressed =
                 publish.isPlain() ? routed : routed.withMessage(replies.withAddress(routed.message()));
@@ -250,10 +241,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     /**
-     * Passes a publish to its queues as soon as there is memory for its copies.
-     *
-     * @return null if it was sent immediately. Otherwise the caller must not publish until the stage completes, on the
-     *     event loop
+     * Passes a publish to its queues once there is memory for its copies. Returns null if it was sent immediately;
+     * otherwise the caller must not publish until the stage completes, on the event loop.
      */
     @Nullable
     CompletionStage<Void> enqueue(IncomingPublish publish, RoutedMessage routed) {
@@ -322,9 +311,7 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     /**
      * Returns a mandatory publish that reached no queue to the client. This includes direct replies, although they are
-     * still delivered.
-     *
-     * @param isDropped whether the message has no recipient at all
+     * still delivered. {@code isDropped} means that the message has no recipient at all.
      */
     private void returnOrDrop(boolean isMandatory, Message message, boolean isDropped) {
         if (!isMandatory) {

@@ -9,19 +9,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * Declares, binds and deletes queues for a channel, checking the user's permissions. Used on the connection's event
- * loop.
- */
+/** Declares, binds and deletes queues for a channel, with permission checks. Used on the connection's event loop. */
 public final class ChannelQueues {
     private final ChannelContext channel;
     private final ConnectionContext context;
     private final ChannelPublisher publisher;
     private final BooleanSupplier isClosed;
 
-    /**
-     * @param isClosed whether the connection has closed, in which case its exclusive queues are being deleted
-     */
+    /** {@code isClosed} tests whether the connection has closed, in which case its exclusive queues are deleted. */
     ChannelQueues(
             ChannelContext channel, ConnectionContext context, ChannelPublisher publisher, BooleanSupplier isClosed) {
         this.channel = channel;
@@ -43,10 +38,7 @@ public final class ChannelQueues {
         });
     }
 
-    /**
-     * Deletes the exclusive queues again if the connection closed during the declaration, as the first deletion may
-     * have missed the new queue.
-     */
+    /** Repeats the deletion of exclusive queues if the connection has closed, as it may have missed the new one. */
     private void deleteQueuesIfClosed() {
         if (isClosed.getAsBoolean()) {
             context.vhost().deleteExclusiveQueues(context.owner());
@@ -61,7 +53,7 @@ public final class ChannelQueues {
         });
     }
 
-    /** @param onDone receives the number of messages that were in the queue */
+    /** Deletes a queue. The callback receives the number of messages that were in it. */
     public void delete(String queue, boolean ifUnused, boolean ifEmpty, Consumer<Long> onDone) {
         channel.runAuthorized(() -> {
             context.permissions().checkDeleteQueue(context.queueName(queue));

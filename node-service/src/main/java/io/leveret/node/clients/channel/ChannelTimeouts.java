@@ -33,9 +33,8 @@ public final class ChannelTimeouts {
     }
 
     /**
-     * Returns the error that must close the channel if a delivery has timed out, or null otherwise.
-     *
-     * @param defaultTimeoutMillis the timeout for queues that have none of their own; 0 for no limit
+     * Returns the error that must close the channel if a delivery has timed out, or null otherwise. The default applies
+     * to queues without a timeout of their own; 0 means no limit.
      */
     public @Nullable BrokerException checkForTimeout(int channel, long defaultTimeoutMillis) {
         Map<DeliverySession, Long> oldest = unacked.oldestBySource();

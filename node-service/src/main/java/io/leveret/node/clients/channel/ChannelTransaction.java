@@ -222,10 +222,8 @@ public final class ChannelTransaction implements ChannelPublisher.PublishBuffer,
     }
 
     /**
-     * Settles the transaction's deliveries. Acks are sent twice: first by message id, which survives a leader change,
-     * and then to the subscriptions, to free their prefetch.
-     *
-     * @return false if the ids of acked messages are unknown, because the queue's leader failed before sending them
+     * Settles the deliveries. Acks are sent twice: by message id, which survives a leader change, and then to the
+     * subscriptions, to free their prefetch. Returns false if a leader failed before sending the ids of acked messages.
      */
     private boolean settleBuffered() {
         Map<QueueHandle, IdRangeSetBuilder> ackedIds = new IdentityHashMap<>();

@@ -17,11 +17,7 @@ final class ConsumerArguments {
 
     private ConsumerArguments() {}
 
-    /**
-     * Returns an error message if the arguments are invalid.
-     *
-     * @param queue the name of the queue and its vhost, as shown in errors
-     */
+    /** Returns an error message if the arguments are invalid. {@code queue} names the queue and vhost in it. */
     static Optional<String> validate(Map<String, ? extends @Nullable Object> arguments, String queue) {
         for (Map.Entry<String, ? extends @Nullable Object> entry : arguments.entrySet()) {
             String error = validate(entry.getKey(), entry.getValue());

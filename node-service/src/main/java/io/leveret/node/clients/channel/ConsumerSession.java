@@ -45,7 +45,6 @@ final class ConsumerSession extends DeliverySession {
 
     /** Callbacks to the channel that owns this consumer. */
     interface Host {
-        /** Whether the channel is in transaction mode. */
         boolean isTransactional();
 
         /** Returns the channel's delivery counts for a queue. */
@@ -64,10 +63,7 @@ final class ConsumerSession extends DeliverySession {
         void onCancelledByQueue(ConsumerSession session);
     }
 
-    /**
-     * @param options the options sent to the queue
-     * @param isNoAck whether the client consumes without acks; if {@code options} require acks, the channel sends them
-     */
+    /** If the client consumes without acks but the queue's {@code options} require them, the channel sends them. */
     ConsumerSession(
             Host host,
             ConnectionContext context,
@@ -123,8 +119,7 @@ final class ConsumerSession extends DeliverySession {
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
         } else if (!options.isNoAck() && host.isPrefetchReached()) {
-            // A consumer added after the others were paused must be paused too, or the queue would immediately
-            // redeliver the message to it.
+            // Pause a consumer added after the others were paused, or the queue would immediately redeliver to it.
             pause();
             host.pauseForPrefetch(this);
             subscription.returnUndelivered(number);

@@ -9,10 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The consumers of one channel, by tag. Used on the connection's event loop. Bound: each holds a permit from
- * {@link AdmissionController}.
- */
+/** The consumers of one channel, by tag. Used on its event loop. Bound: each holds an admission permit. */
 final class ConsumerTable {
     private final ConnectionContext context;
     private final Map<String, ConsumerSession> sessions = new LinkedHashMap<>();
@@ -22,7 +19,7 @@ final class ConsumerTable {
         this.context = context;
     }
 
-    /** @throws BrokerException if the channel or the node has reached its limit for consumers */
+    /** Adds a consumer. Throws {@link BrokerException} if the channel or the node has reached its limit. */
     void add(ConsumerSession session) {
         long max = context.limits().consumers().maxConsumers();
         if (max >= 0 && sessions.size() >= max) {

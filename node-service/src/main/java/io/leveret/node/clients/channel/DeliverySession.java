@@ -27,7 +27,7 @@ abstract class DeliverySession extends UnackedDeliveries.Source implements Subsc
     private long ackFrom;
     private long ackTo;
 
-    /** @param isTransactional whether the channel is in transaction mode, in which a commit needs the message ids */
+    /** {@code isTransactional} tests whether the channel is in transaction mode, where commits need message ids. */
     DeliverySession(SerialExecutor executor, BooleanSupplier isTransactional, DeliveryCounts counts) {
         this.counts = counts;
         this.executor = executor;

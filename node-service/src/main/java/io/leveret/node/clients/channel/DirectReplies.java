@@ -39,7 +39,6 @@ public final class DirectReplies implements ReplyConsumer {
 
     private String consumerTag = "";
 
-    /** @param replySender delivers a reply to the consumer */
     DirectReplies(BiConsumer<ChannelContext.DeliveryWriter, Message> replySender, ConnectionContext context) {
         this.replySender = replySender;
         this.context = context;
@@ -82,10 +81,7 @@ public final class DirectReplies implements ReplyConsumer {
         return new Message(request.exchange(), request.routingKey(), header, request.body(), request.isPersistent());
     }
 
-    /**
-     * Checks whether the channel with this reply address is open. Declaring the address performs this check, and
-     * creates nothing.
-     */
+    /** Checks whether the channel with this reply address is open. Declaring the address does only this. */
     public CompletionStage<Boolean> addressExists(String name) {
         if (name.equals(ReplyAddress.PSEUDO_QUEUE)) {
             return CompletableFuture.completedFuture(true);

@@ -24,7 +24,7 @@ public final class OpenChannel {
     private final ChannelTransaction transaction;
     private final ChannelQueues queues;
 
-    /** @param isConnectionClosed whether the connection has closed; must be thread-safe */
+    /** {@code isConnectionClosed} must be thread-safe. */
     public OpenChannel(
             ChannelContext channel,
             ConnectionContext context,

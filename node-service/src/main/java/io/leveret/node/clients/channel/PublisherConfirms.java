@@ -110,10 +110,8 @@ final class PublisherConfirms {
     }
 
     /**
-     * Moves the memory of the pending publishes to the stalled share, so that it does not block other publishers. Stops
-     * at the first that does not fit, which the next call retries.
-     *
-     * @return whether any progress was made
+     * Moves the memory of pending publishes to the stalled share, so that it does not block other publishers. Stops at
+     * the first that does not fit, which the next call retries. Returns whether any progress was made.
      */
     boolean moveToStalled() {
         long from = Math.max(firstNumber, nextUnstalled);
@@ -151,9 +149,7 @@ final class PublisherConfirms {
         return pendingCount;
     }
 
-    /**
-     * Removes the publishes from the window when the channel closes. {@link #onResult} must still be called for them.
-     */
+    /** Removes the publishes from the window when the channel closes. Their results must still be reported. */
     void abandon() {
         isAbandoned = true;
         for (long number = firstNumber; number < nextNumber; number++) {
@@ -227,10 +223,9 @@ final class PublisherConfirms {
         }
     }
 
-    /** Receives the confirms. */
     @FunctionalInterface
     interface Sink {
-        /** @param isMultiple whether the confirm covers all unconfirmed publishes up to this tag */
+        /** Sends an ack or nack for a publish or, if {@code isMultiple}, for all unconfirmed ones up to this tag. */
         void confirm(long deliveryTag, boolean isMultiple, boolean isConfirmed);
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts one channel's publishes to one queue, as a linked list with a node per exchange. There is nearly always only
- * one. Used on the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; any others are not counted.
+ * Counts one channel's publishes to one queue, in a linked list with one node per exchange (usually just one). Used on
+ * the connection's event loop. Bound: {@value #MAX_EXCHANGES} exchanges; any others are not counted.
  */
 final class QueuePublishCounts {
     static final int MAX_EXCHANGES = 8;

@@ -83,9 +83,8 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
     }
 
     /**
-     * Settles one delivery, or all up to and including it. Tag 0 with {@code isMultiple} settles all.
-     *
-     * @return the number of deliveries settled, or -1 if the tag is unknown
+     * Settles one delivery, or all up to and including it; tag 0 with {@code isMultiple} settles all. Returns the
+     * number settled, or -1 if the tag is unknown.
      */
     int settle(long tag, boolean isMultiple, RangeSink<S> sink) {
         if (tag == 0 && isMultiple) {
@@ -105,12 +104,7 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         return 1;
     }
 
-    /**
-     * Removes deliveries like {@link #settle}, but reports each one with its tag so that {@link #restore} can put it
-     * back.
-     *
-     * @return the number of deliveries removed, or -1 if the tag is unknown
-     */
+    /** Like {@link #settle}, but reports each delivery with its tag, so that {@link #restore} can put it back. */
     int take(long tag, boolean isMultiple, RemovalListener<S> listener) {
         if (!(tag == 0 && isMultiple) && !contains(tag)) {
             return -1;
@@ -248,7 +242,6 @@ final class UnackedDeliveries<S extends UnackedDeliveries.Source> {
         void onRemoved(long tag, S source, long number);
     }
 
-    /** Receives ranges of settled deliveries. */
     @FunctionalInterface
     interface RangeSink<S> {
         /** Called for an inclusive range of the source's deliveries. */

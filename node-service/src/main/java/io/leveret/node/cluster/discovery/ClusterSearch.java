@@ -37,9 +37,8 @@ public final class ClusterSearch {
     private String waitReason = "";
 
     /**
-     * @param configured the configured nodes, including this one
-     * @param minFounders the minimum number of nodes for a new cluster
-     * @param newClusterId the cluster id to use if this node becomes the founder
+     * Creates a search. The configured nodes include this one. A new cluster needs {@code minFounders} nodes, and gets
+     * {@code newClusterId} if this node founds it.
      */
     public ClusterSearch(NodeName self, List<MemberAddress> configured, int minFounders, String newClusterId) {
         this.self = self;

@@ -7,10 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's response to a discovery request.
- *
- * @param clusterId null if the node does not belong to a cluster yet
- * @param members the members of its cluster, or else the nodes that it would found one with
+ * A node's response to a discovery request. If it has no cluster yet, the id is null, and the members are the nodes
+ * that it would found one with.
  */
 public record DiscoveryResponse(NodeName node, @Nullable String clusterId, List<MemberAddress> members) {
     /** Returns the node's cluster, or empty if it has none. */

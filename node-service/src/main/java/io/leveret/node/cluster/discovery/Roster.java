@@ -8,10 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A cluster's id and its last known members. A node needs these before it can read the metadata.
- *
- * @param clusterId generated randomly when the cluster is founded, to distinguish clusters that share a secret
- * @param members sorted by name; if a name occurs twice, the later entry wins
+ * A cluster's id and last known members, which a node needs before it can read the metadata. The id is random, to
+ * distinguish clusters that share a secret. Members are sorted by name; of duplicates, the later entry wins.
  */
 public record Roster(String clusterId, List<MemberAddress> members) {
     /** Id of a cluster formed without discovery: a node with a standby, or data that predates cluster ids. */

@@ -11,9 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Persists the feature flags that have been enabled for a data directory. They are read first at startup, because
- * records from a later release would otherwise be mistaken for corruption and repaired. The format is one name per
- * line, and never changes.
+ * Persists the enabled feature flags of a data directory, one per line; this format never changes. They are read first
+ * at startup, because records from a later release would otherwise be mistaken for corruption and repaired.
  */
 public final class FeatureFile {
     private final Path dataDir;
@@ -31,7 +30,7 @@ public final class FeatureFile {
                 .orElse(List.of());
     }
 
-    /** @throws IOException if the directory uses a flag that this release does not support */
+    /** Throws if the directory uses a flag that this release does not support. */
     public void checkSupported() throws IOException {
         List<String> unknown = Feature.unknownFlags(read());
         if (!unknown.isEmpty()) {

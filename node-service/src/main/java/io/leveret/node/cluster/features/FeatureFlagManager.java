@@ -37,7 +37,7 @@ public final class FeatureFlagManager implements AutoCloseable {
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(true);
     private List<String> persistedFlags = List.of();
 
-    /** @param store must not have been started yet */
+    /** Starts the manager. The store must not have been started yet. */
     public FeatureFlagManager(
             MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faultHandler) {
         this.store = store;

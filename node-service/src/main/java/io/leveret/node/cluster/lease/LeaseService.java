@@ -40,10 +40,7 @@ public final class LeaseService implements MetadataPropagation {
     private final MetadataBarrier barrier;
     private volatile boolean wasEnabledAtStart;
 
-    /**
-     * @param durability completes when this node's changes are guaranteed to be visible to a standby that takes over
-     *     its data directory
-     */
+    /** {@code durability} completes once a standby taking over the data directory would see this node's changes. */
     public record Dependencies(
             RatisMetadataStore store,
             PeerTransport transport,
@@ -54,11 +51,9 @@ public final class LeaseService implements MetadataPropagation {
             NodeClock clock) {}
 
     /**
-     * Registers with the transport, which must not have started.
-     *
-     * @param maxWait how long a publish waits for the lease
-     * @param tickTime how long an unresponsive node stays recorded as live. A barrier must wait that long for a node
-     *     without leases.
+     * Registers with the transport, which must not have started. A publish waits up to {@code maxWait} for the lease.
+     * An unresponsive node stays recorded as live for {@code tickTime}, and a barrier must wait that long for a node
+     * without leases.
      */
     public LeaseService(Dependencies deps, Duration maxWait, Duration tickTime) {
         store = deps.store();

@@ -33,10 +33,7 @@ public final class HazelcastMembership implements Membership, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
     private static final long RESTART_DELAY_SECONDS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
-    /**
-     * One lock per address. Hazelcast's startup cannot be aborted and may outlast the broker's close timeout, in which
-     * case the next broker in this process has to wait for the port.
-     */
+    /** One lock per address: a startup cannot be aborted, so it may outlast its broker and still hold the port. */
     private static final Map<String, Semaphore> ADDRESS_LOCKS = new ConcurrentHashMap<>();
 
     private final MembershipSettings settings;
@@ -51,11 +48,7 @@ public final class HazelcastMembership implements Membership, Closeable {
         this.memberList = new MemberList(settings.self().tickSeconds());
     }
 
-    /**
-     * Binds the address and starts discovering other members in the background.
-     *
-     * @param faultHandler notified if the address cannot be bound
-     */
+    /** Binds the address and discovers members in the background. A bind failure goes to the fault handler. */
     public void start(FaultHandler faultHandler) {
         try (BlockingThread thread = new BlockingThread(
                 "membership", error -> faultHandler.onFatalError("Hazelcast membership failed to start", error))) {
@@ -160,8 +153,7 @@ public final class HazelcastMembership implements Membership, Closeable {
             TreeMap<NodeName, Member> byNode = new TreeMap<>();
             for (com.hazelcast.cluster.Member peer : cluster.getMembers()) {
                 Member member = MemberAttributes.read(peer.getAttributes());
-                // Two processes of one node may be listed until the older one's failure is detected. The newer one
-                // wins.
+                // A node's old process stays listed until its failure is detected. The newer one wins.
                 if (member != null) {
                     byNode.merge(member.node(), member, (a, b) -> a.boot() >= b.boot() ? a : b);
                 }

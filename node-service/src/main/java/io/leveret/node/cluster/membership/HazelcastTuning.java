@@ -21,8 +21,8 @@ final class HazelcastTuning {
 
     private static final String NONEXISTENT_CLASS = "io.leveret.none";
     /**
-     * Members respond to each other with serialised exceptions, so these classes must be allowed. One of them signals a
-     * retry, and a member that cannot deserialise it waits several seconds before taking over from a failed member.
+     * Members send each other these classes in serialised exceptions. One of them signals a retry, and a member that
+     * cannot deserialise it waits several seconds before taking over from a failed member.
      */
     private static final String[] ALLOWED_RESPONSE_CLASSES = {
         "com.hazelcast.spi.exception.RetryableException",
@@ -74,9 +74,8 @@ final class HazelcastTuning {
         join.setConnectionTimeoutSeconds(CONNECT_TIMEOUT_SECONDS);
         settings.seeds().forEach(join::addMember);
         set(config, ClusterProperty.SOCKET_BIND_ANY, false);
-        // Bind and advertise this exact address. With an interface list, the member would advertise a seed's host name.
-        // Peers would resolve that name again, and would connect to the old address of a node that returned with a new
-        // one.
+        // Bind and advertise this exact address. With an interface list, the member would advertise a seed's host name,
+        // which peers could resolve to the old address of a node that returned with a new one.
         config.setProperty("hazelcast.local.localAddress", settings.address());
     }
 

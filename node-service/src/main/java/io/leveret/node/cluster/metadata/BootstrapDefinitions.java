@@ -20,10 +20,8 @@ public final class BootstrapDefinitions {
     private BootstrapDefinitions() {}
 
     /**
-     * Returns the command that every node proposes at startup. Only the first one takes effect.
-     *
-     * @param clusterId random bytes that uniquely identify the cluster
-     * @param user null if the users come from a definitions file
+     * Returns the command that every node proposes at startup. Only the first one takes effect. The cluster id is
+     * random bytes, and the user is null if the users come from a definitions file.
      */
     public static ClusterCommand.Form formCommand(
             String clusterName, byte[] clusterId, List<VhostName> vhosts, @Nullable BootstrapUser user) {

@@ -2,9 +2,5 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.definition.UserDefinition;
 
-/**
- * The initial user of a new cluster.
- *
- * @param configure the configure permission pattern for each initial vhost; likewise for write and read
- */
+/** The initial user of a new cluster, with its permission patterns for each initial vhost. */
 public record BootstrapUser(UserDefinition user, String configure, String write, String read) {}

@@ -15,10 +15,7 @@ import java.util.UUID;
  * none does.
  */
 public sealed interface ClusterCommand {
-    /**
-     * Whether confirms are blocked until other nodes apply this command, so it should not wait for Raft's next
-     * heartbeat.
-     */
+    /** Whether confirms block until other nodes apply this command, so it must not wait for a Raft heartbeat. */
     default boolean blocksConfirms() {
         return this instanceof Move
                 || this instanceof NodeLeaving
@@ -29,11 +26,7 @@ public sealed interface ClusterCommand {
     /** Applies a definition change that does not place a queue. Queues are declared with {@link Declare}. */
     record Define(DefinitionChange change) implements ClusterCommand {}
 
-    /**
-     * Declares a queue and places it.
-     *
-     * @param replicas leader first; nodes that cannot hold a queue when the command is applied are skipped
-     */
+    /** Declares a queue on the given nodes, leader first. Nodes that can no longer hold a queue are skipped. */
     record Declare(DefinitionChange.DeclareQueue change, List<NodeName> replicas) implements ClusterCommand {}
 
     /** Creates the initial definitions of a new cluster. Only the first such command takes effect. */
@@ -83,11 +76,7 @@ public sealed interface ClusterCommand {
      */
     record RenameNode(NodeName from, NodeName to) implements ClusterCommand {}
 
-    /**
-     * Records a node's address.
-     *
-     * @param founders all voters known to the node; ignored once the cluster has any addresses
-     */
+    /** Records a node's address. The founders (all voters known to it) are ignored once any address exists. */
     record PutAddress(MemberAddress address, List<MemberAddress> founders) implements ClusterCommand {}
 
     /** Opens an epoch: the new leader has taken over and may commit. */
@@ -145,10 +134,7 @@ public sealed interface ClusterCommand {
     /** Deletes queues by incarnation, so that a queue redeclared under the same name is not affected. */
     record Delete(List<Long> incarnations) implements ClusterCommand {}
 
-    /**
-     * Deletes queues that have expired or lost their last consumer. Applies only while the proposing leader still
-     * leads.
-     */
+    /** Deletes queues that expired or lost their last consumer, unless the proposer is no longer their leader. */
     record Expire(List<Step> steps) implements ClusterCommand {
         public record Step(long incarnation, long epoch) {}
     }
@@ -162,10 +148,7 @@ public sealed interface ClusterCommand {
     /** Forces the most up-to-date live replica to become the leader, regardless of the policy. */
     record ForceLeader(long incarnation) implements ClusterCommand {}
 
-    /**
-     * The first command after a forced boot without a majority. Commands may have been lost, so new ids need a new
-     * generation.
-     */
+    /** The first command after a forced boot. Commands may have been lost, so new ids need a new generation. */
     record RaiseGeneration(int generation) implements ClusterCommand {}
 
     /** Wraps a command in a log that was converted from format 1. It is never proposed. */

@@ -25,7 +25,6 @@ public record ClusterDelta(
     public static final ClusterDelta NONE =
             new ClusterDelta(false, DefinitionsDelta.NONE, Set.of(), List.of(), List.of(), false);
 
-    /** Signals that anything may have changed. */
     public static final ClusterDelta RELOAD =
             new ClusterDelta(true, DefinitionsDelta.RELOAD, Set.of(), List.of(), List.of(), false);
 

@@ -27,10 +27,7 @@ import org.pcollections.TreePMap;
 
 /** Builds the next image from an image and one log entry, and collects the delta. Not thread-safe. */
 public final class ClusterEdit {
-    /**
-     * Exceeds the number of proposals that a client may have in flight, so a result is never dropped while still
-     * needed.
-     */
+    /** Exceeds the number of proposals that a client may have in flight, so no needed result is dropped. */
     static final int MAX_RESULTS_PER_CLIENT = 4096;
 
     static final int GENERATION_SHIFT = 48;

@@ -25,7 +25,6 @@ import org.pcollections.TreePMap;
  * entry, so all nodes that have applied the same entries have the same image. Immutable.
  */
 public final class ClusterImage {
-    /** The image before the first entry. */
     public static final ClusterImage EMPTY = new ClusterEdit().image();
 
     /** Outcomes are stored in the image, so this omits the exception's message, which may differ between nodes. */
@@ -75,11 +74,7 @@ public final class ClusterImage {
     /** The outcomes of one client's most recent proposals. */
     public record ClientResults(UUID storeId, long boot, long floor, TreePMap<Long, Outcome> byNumber) {}
 
-    /**
-     * The result of applying a command.
-     *
-     * @param error the exception that the command's rule threw, for logging; if present, the command is refused
-     */
+    /** The result of applying a command. If its rule threw, the command is refused and the error is for logging. */
     public record Applied(
             ClusterImage image,
             Outcome outcome,
@@ -211,10 +206,7 @@ public final class ClusterImage {
         return isFormed;
     }
 
-    /**
-     * Returns the index of the latest command. It increases with each command, and is at least the index of its log
-     * entry.
-     */
+    /** Returns the latest command's index, which grows with each command and is at least its log entry's index. */
     public long index() {
         return index;
     }
@@ -251,8 +243,7 @@ public final class ClusterImage {
         ClientResults client = results.get(id.node());
         boolean isSameStore = client != null && client.storeId().equals(id.storeId());
         if (client != null && isSameStore && id.boot() < client.boot()) {
-            // The proposing process has exited, so nothing is waiting for the outcome, and its results have been
-            // dropped.
+            // The proposing process has exited, so nothing waits for the outcome, and its results were dropped.
             Outcome outcome = Outcome.refused(RefusalKind.STALE, "proposed by an earlier boot");
             return new Applied(edit.image(), outcome, ClusterDelta.NONE);
         }

@@ -248,8 +248,7 @@ final class CommandRules {
                 Rebuild.Step::incarnation,
                 (placement, step) -> {
                     Replica replica = placement.replica(step.node());
-                    // An abandoned mirror may hold messages that no other replica has. Until the epoch is open, a
-                    // mirror may still have to lead.
+                    // An abandoned mirror may hold unique messages. Until the epoch is open, a mirror may have to lead.
                     return placement.epoch() == step.epoch()
                             && placement.leader() != null
                             && replica != null

@@ -28,10 +28,7 @@ public final class EvictionRules {
         return applyTo(edit, command.node(), command.boot(), affectedQueues(edit, command, isZoneAware(edit.image())));
     }
 
-    /**
-     * Whether the command must not be proposed, because eviction is not zone-aware yet and would leave a queue in a
-     * single zone.
-     */
+    /** Whether the command must wait for zone-aware eviction, because it would leave a queue in a single zone. */
     public static boolean breaksZoneRedundancy(ClusterImage image, Evict command) {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
@@ -41,9 +38,7 @@ public final class EvictionRules {
         return dependsOnZoneAwareness(image, (edit, isZoneAware) -> affectedQueues(edit, command, isZoneAware));
     }
 
-    /**
-     * Whether at least one of the nodes survives the loss of any zone. A node without a zone counts as its own zone.
-     */
+    /** Whether one of the nodes survives the loss of any zone. A node without a zone counts as its own zone. */
     public static boolean spansZones(ClusterImage image, List<NodeName> nodes) {
         if (nodes.size() < 2) {
             return false;

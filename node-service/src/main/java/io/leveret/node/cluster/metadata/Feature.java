@@ -78,11 +78,7 @@ public enum Feature {
         return flags.stream().filter(flag -> !flags().contains(flag)).toList();
     }
 
-    /**
-     * Builds the operator message that explains why this node cannot use a cluster or data directory.
-     *
-     * @param subject describes the cluster or the data that uses the flags
-     */
+    /** Returns the error message for a cluster or data directory (the subject) that uses unknown flags. */
     public static String unsupportedMessage(String subject, List<String> unknownFlags) {
         return subject + " uses the feature flags " + unknownFlags + " of a later release of Leveret."
                 + " Run this node with that release: see docs/operating/upgrading.md";

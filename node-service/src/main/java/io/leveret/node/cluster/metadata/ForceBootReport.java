@@ -36,12 +36,7 @@ public record ForceBootReport(List<Line> lines) {
         }
     }
 
-    /**
-     * The report entry for one queue.
-     *
-     * @param storedMessages the number of messages that this node had on disk
-     * @param restoredMessages how many of those were restored to the queue
-     */
+    /** One queue's entry: how many messages this node had on disk, and how many of them were restored. */
     public record Line(
             MajorityReport.ReplicaRef queue, QueueOutcome outcome, long storedMessages, long restoredMessages) {
         /** Returns the number of possible duplicates. Delivery state is lost, so this is every restored message. */
@@ -49,7 +44,6 @@ public record ForceBootReport(List<Line> lines) {
             return restoredMessages;
         }
 
-        /** Returns the number of messages that this node has set aside. */
         public long setAsideMessages() {
             return outcome == QueueOutcome.ABANDONED ? storedMessages : 0;
         }

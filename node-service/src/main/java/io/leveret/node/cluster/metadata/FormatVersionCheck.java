@@ -8,10 +8,8 @@ public final class FormatVersionCheck {
     private FormatVersionCheck() {}
 
     /**
-     * Throws if a decoding failure is due to an unknown format. Call this before treating the failure as corruption.
-     *
-     * @param location the location of the data, for the error message
-     * @throws UnknownFormatException if the data was written by another release
+     * Throws if a decoding failure means that another release wrote the data at the given location. Call this before
+     * treating the failure as corruption.
      */
     public static void throwIfUnknownFormat(Object location, RuntimeException failure) throws UnknownFormatException {
         String unknownFormat = failure instanceof CodecException e ? e.unsupported() : null;

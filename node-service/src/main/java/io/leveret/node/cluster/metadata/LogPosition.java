@@ -2,10 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 import java.nio.ByteBuffer;
 
-/**
- * Identifies a committed metadata log entry. Any log of the same generation that has this entry also has all earlier
- * ones.
- */
+/** Identifies a committed metadata log entry. Any log of that generation that has it also has all earlier ones. */
 public record LogPosition(int generation, long term, long index) {
     public static LogPosition decode(ByteBuffer in) {
         return new LogPosition(in.getInt(), in.getLong(), in.getLong());

@@ -34,11 +34,7 @@ public final class NodeIdentity {
         this.boot = boot;
     }
 
-    /**
-     * Increments a data directory's boot number, and assigns an id if the directory is new.
-     *
-     * @throws IOException if the file is corrupt or cannot be written
-     */
+    /** Increments the boot number, and assigns an id if the directory is new. Throws if the file is corrupt. */
     public static NodeIdentity incrementBoot(Path dir, Randomness random, NodeClock clock) throws IOException {
         FileTree.createDirectories(dir);
         AtomicFile file = new AtomicFile(dir.resolve(FILE_NAME));
@@ -59,12 +55,7 @@ public final class NodeIdentity {
         return bytes.isEmpty() ? Optional.empty() : Optional.of(read(file, bytes.get()));
     }
 
-    /**
-     * Assigns a new id to a data directory, so that the cluster treats it as an empty disk. Boot numbers keep
-     * increasing.
-     *
-     * @throws IOException if the file is corrupt or cannot be written
-     */
+    /** Gives a data directory a new id, so the cluster treats it as an empty disk. Boot numbers keep increasing. */
     public static void renewStoreId(Path dir, Randomness random, NodeClock clock) throws IOException {
         NodeIdentity previous = incrementBoot(dir, random, clock);
         new NodeIdentity(previous.file, new UUID(random.nextLong(), random.nextLong()), 0)

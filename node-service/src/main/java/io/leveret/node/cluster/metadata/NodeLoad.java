@@ -1,11 +1,8 @@
 package io.leveret.node.cluster.metadata;
 
 /**
- * The number of queues on a node. Maintained incrementally, so that placing a queue does not require a scan of all
- * queues.
- *
- * @param leaders queues that the node leads, including exclusive ones
- * @param replicas queues that the node holds, including those that it leads
+ * The number of queues that a node leads, and that it holds. Leaders include exclusive queues, and replicas include
+ * leaders. Maintained incrementally, so that placing a queue does not scan all queues.
  */
 public record NodeLoad(int leaders, int replicas) {
     public static final NodeLoad NONE = new NodeLoad(0, 0);

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class PlacementEdit {
-    /** The reason why a node went down. */
     enum Cause {
         FAILURE,
         STOP
@@ -217,10 +216,8 @@ final class PlacementEdit {
     }
 
     /**
-     * Handles the loss of the leader by applying the first matching rule in docs/internals/replication.md,
-     * "The next leader".
-     *
-     * @param emptyNode the former leader if it has lost its in-memory state, otherwise null
+     * Applies the first matching rule in docs/internals/replication.md, "The next leader". {@code emptyNode} is the
+     * former leader if it has lost its in-memory state, and null otherwise.
      */
     private void onLeaderLost(NodeName formerLeader, @Nullable NodeName emptyNode) {
         isOpened = false;
@@ -240,11 +237,7 @@ final class PlacementEdit {
         }
     }
 
-    /**
-     * Applies rules 2 to 4 of the leader election.
-     *
-     * @param restartedNode the node that has just restarted or stopped, and so holds nothing of a non-durable queue
-     */
+    /** Applies election rules 2 to 4. A node that just restarted or stopped has nothing of a non-durable queue. */
     private void electLeader(@Nullable NodeName restartedNode) {
         if (isDurable && promoteFirstLive(Replica::isHolder, Promotion.Kind.RECOVERED)) {
             return;
@@ -297,10 +290,7 @@ final class PlacementEdit {
         return true;
     }
 
-    /**
-     * Promotes a replica that may lack messages. The other replicas become abandoned, and are merged once they are
-     * live.
-     */
+    /** Promotes a replica that may lack messages. The others become abandoned, and are merged once they are live. */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
         shrinkInSyncSetTo(node);
         update(node, replica -> replica.withInSync(true));

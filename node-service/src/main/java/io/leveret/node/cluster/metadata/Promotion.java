@@ -4,12 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A change of leader, for logs, counters and events.
- *
- * @param from the previous leader, or null
- * @param to the new leader, or null
- */
+/** A change of leader, for logs, counters and events. Either node is null if the queue is leaderless at that time. */
 public record Promotion(
         QueueName queue,
         long incarnation,

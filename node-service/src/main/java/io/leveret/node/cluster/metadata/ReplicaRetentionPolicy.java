@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID storeId) {
 
-    /** The action to take for a stored replica. */
     public enum Verdict {
         /** The metadata assigns the replica to this data directory. */
         KEEP,
@@ -111,11 +110,9 @@ public record ReplicaRetentionPolicy(ClusterImage image, NodeName self, UUID sto
     }
 
     /**
-     * Computes the verdict when the whole data directory is discarded, either by a reset or because it belongs to
-     * another cluster.
-     *
-     * @param isOperatorReset whether an operator is resetting the node. The image is then the node's own, and no longer
-     *     lists the node if it has handed over its mirrored queues.
+     * Computes the verdict when the whole data directory is discarded, by a reset or because it belongs to another
+     * cluster. In an operator's reset, the image is the node's own, and no longer lists the node if it has handed over
+     * its mirrored queues.
      */
     public Verdict verdictAtReset(StoredReplica replica, boolean isOperatorReset) {
         boolean isHandedOver =

@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
 
 /** Encodes a whole image for a snapshot: magic, version, fields, CRC-32C. Equal images produce identical bytes. */
 public final class SnapshotCodec {
-    /** "LVMI" */
+    /** "LVMI" in ASCII. */
     private static final int MAGIC = 0x4c564d49;
 
     private static final int VERSION = 4;
@@ -255,7 +255,7 @@ public final class SnapshotCodec {
         return new ClientResults(storeId, boot, floor, byNumber);
     }
 
-    /** Also used for the response to a proposal. */
+    /** Writes an outcome, for a snapshot or for the response to a proposal. */
     static void writeOutcome(RecordWriter out, Outcome outcome) {
         out.putByte(outcome.kind().ordinal());
         Refusal refusal = outcome.refusal();

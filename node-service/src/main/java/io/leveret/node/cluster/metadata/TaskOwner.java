@@ -2,9 +2,5 @@ package io.leveret.node.cluster.metadata;
 
 import io.leveret.model.NodeName;
 
-/**
- * The process that runs a cluster-wide singleton task, such as a shovel.
- *
- * @param since the log index at which the process claimed the task
- */
+/** The process that runs a cluster-wide singleton task, such as a shovel, and the log index of its claim. */
 public record TaskOwner(NodeName node, long boot, long since) {}

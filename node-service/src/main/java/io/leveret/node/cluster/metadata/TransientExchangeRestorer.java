@@ -120,10 +120,7 @@ public final class TransientExchangeRestorer implements MetadataListener {
                 .whenComplete((ignored, failure) -> executor.execute(() -> onAttemptFinished(failure != null)));
     }
 
-    /**
-     * Proposes everything together, so that it shares log entries, and old nodes rarely see an exchange without its
-     * bindings.
-     */
+    /** Proposes all changes in one batch, so that old nodes rarely see an exchange without its bindings. */
     private CompletionStage<?> proposePending() {
         List<DefinitionChange> changes;
         synchronized (this) {

@@ -126,7 +126,7 @@ final class ClusterQueue implements QueueHandle {
         publishers.onPublisherClosed(publisher);
     }
 
-    /** Routes a leader's response to a local channel. @param caller the calling executor */
+    /** Routes a leader's response to a local channel. */
     void dispatchToOrigin(SerialExecutor caller, OriginMessage.ToOrigin message) {
         publishers.onLeaderMessage(caller, message);
     }

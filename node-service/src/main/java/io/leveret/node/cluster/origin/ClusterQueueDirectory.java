@@ -104,8 +104,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue == null || isLedLocally(queue)) {
             return CompletableFuture.completedFuture(null);
         }
-        // The leader may apply the metadata later than this thread, so a get could overtake a publish that is waiting
-        // for it.
+        // The leader may apply the metadata later, so a get could overtake a publish that waits for it.
         return queries.send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
     }
@@ -115,9 +114,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         return queue == null ? null : queue.usage();
     }
 
-    /**
-     * Whether any local publisher or consumer uses a queue that is led by one of the given nodes. Scans every queue.
-     */
+    /** Whether any local publisher or consumer uses a queue led by one of the given nodes. Scans every queue. */
     public boolean usesQueuesLedBy(Set<NodeName> nodes) {
         return byIncarnation.values().stream()
                 .filter(ClusterQueue::hasLocalClients)

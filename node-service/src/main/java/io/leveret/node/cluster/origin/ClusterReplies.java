@@ -47,11 +47,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
     private final PeerRequests requests;
     private final ConcurrentMap<Route, ArrayDeque<PendingReply>> pending = new ConcurrentHashMap<>();
 
-    /**
-     * Creates an instance and registers it with the transport.
-     *
-     * @param executor runs the requests to other nodes
-     */
+    /** Creates an instance and registers it with the transport. The executor runs the requests to other nodes. */
     public static ClusterReplies register(
             ClusterQueueDirectory directory, PeerTransport transport, SerialExecutor executor, Randomness random) {
         ClusterReplies replies = new ClusterReplies(directory, transport, executor, random);

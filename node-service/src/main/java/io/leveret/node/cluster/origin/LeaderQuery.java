@@ -11,18 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An infrequent query to a queue's leader, with the encoding of its response.
- *
- * @param <T> the response type
- */
+/** An infrequent query to a queue's leader, with the encoding of its response of type {@code T}. */
 sealed interface LeaderQuery<T> {
     /** Executes the query on the queue's executor. */
     T execute(QueueLeader leader);
 
-    /**
-     * Whether the query counts as a use of the queue. Such queries are refused while an unused queue is being deleted.
-     */
+    /** Whether the query counts as a use of the queue, and so is refused while an unused queue is being deleted. */
     default boolean countsAsUse() {
         return true;
     }
@@ -42,7 +36,6 @@ sealed interface LeaderQuery<T> {
 
     T decodeResponse(ByteBuffer in);
 
-    /** Returns the query with the given type code. */
     static LeaderQuery<?> of(byte typeCode) {
         return switch (typeCode) {
             case 1 -> new Counts();
@@ -80,9 +73,7 @@ sealed interface LeaderQuery<T> {
         }
     }
 
-    /**
-     * Removes all ready messages and counts them. Retrying a purge is safe, but the retry counts only newer messages.
-     */
+    /** Removes and counts all ready messages. Retrying is safe, but the retry counts only newer messages. */
     record Purge() implements LeaderQuery<Long> {
         @Override
         public Long execute(QueueLeader leader) {

@@ -31,9 +31,7 @@ interface LeaderSession {
     /** Requests one message. The response carries the same request id. */
     void get(long requestId);
 
-    /**
-     * Stops further deliveries. Those up to {@code lastSeen} may still be settled, and the leader requeues later ones.
-     */
+    /** Stops deliveries. Those up to {@code lastSeen} may still be settled, and the leader requeues later ones. */
     void cancel(long lastSeen);
 
     /** Closes the session. The leader requeues unsettled deliveries. */

@@ -18,19 +18,11 @@ interface LeaderSessionListener {
 
     void onDelivery(LeaderSession session, long number, Message message, boolean isRedelivered);
 
-    /**
-     * Reports the message id of a past or upcoming delivery.
-     *
-     * @param number the delivery number, or 0 once the ids of all earlier deliveries have been reported
-     */
+    /** Reports a past or upcoming delivery's message id. Number 0 means that all earlier ids have been reported. */
     void onMessageId(LeaderSession session, long number, long epoch, long index);
 
     void onCancelled(LeaderSession session, CancelReason reason);
 
-    /**
-     * Called when a get completes. The message, if there was one, has just been delivered.
-     *
-     * @param remaining the number of messages left in the queue, or -1 if it was empty
-     */
+    /** Called after a get has delivered its message, with the number of messages left, or -1 if there was none. */
     void onGetCompleted(LeaderSession session, long requestId, long remaining);
 }

@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
  * <p>Thread-safe. Bound: one entry per consumer.
  */
 final class LinkScheduler {
-    /** A consumer that waits for credit. */
     interface Waiter {
         SerialExecutor executor();
 

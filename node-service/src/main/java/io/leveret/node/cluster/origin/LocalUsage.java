@@ -47,12 +47,7 @@ final class LocalUsage {
         lastUsedNanos = clock.nanoTime();
     }
 
-    /**
-     * See {@link UsageSource#idleNanos}.
-     *
-     * @param includeInterrupted whether a consumer that was disconnected by a node pause still counts, because it may
-     *     return
-     */
+    /** See {@link UsageSource#idleNanos}. Consumers that a node pause interrupted may still return. */
     synchronized long idleNanos(boolean includeInterrupted) {
         if (consumerCount > 0 || (wasInterrupted && includeInterrupted)) {
             return UsageSource.IN_USE;

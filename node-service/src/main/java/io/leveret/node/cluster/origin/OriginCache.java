@@ -22,7 +22,6 @@ final class OriginCache {
     private long totalBytes;
     private long misses;
 
-    /** An origin in the cache. */
     abstract static class Entry {
         /** Guarded by the cache. */
         private int chargedBytes;
@@ -35,7 +34,7 @@ final class OriginCache {
         maxBytes = bytes;
     }
 
-    /** Adds an entry or updates its size. @return false if the entry is rejected, and must then behave as if evicted */
+    /** Adds or resizes an entry. Returns false if it is rejected, and must then behave as if evicted. */
     synchronized boolean put(Entry entry, int bytes) {
         boolean isNew = !remove(entry);
         long limit = maxBytes.getAsLong();

@@ -85,7 +85,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     private long lastNumberWithId;
     private CompletableFuture<Void> idRequest = CompletableFuture.completedFuture(null);
 
-    /** @param sequence sequence number among this node's subscriptions to the queue, starting at 1 */
+    /** @param sequence position among this node's subscriptions to the queue, starting at 1 */
     OriginSubscription(
             QueueRoute route, Owner owner, Subscriber subscriber, SubscriptionOptions options, long sequence) {
         this.owner = owner;
@@ -145,8 +145,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     void onDisconnected(LeaderSession closedSession) {
         if (closedSession == session) {
             dropSession(false);
-            // The next link may have come up before this one was reported down, so no other event would trigger a
-            // reconnect.
+            // The next link may have come up before this one went down, so nothing else would reconnect.
             owner.retry(this);
         }
     }
@@ -234,10 +233,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
         return isConsumer;
     }
 
-    /**
-     * Whether this subscription was open with an earlier leader, but not yet with this epoch's. May be called from any
-     * thread.
-     */
+    /** Whether this subscription was open with an earlier leader, but not yet in this epoch. Thread-safe. */
     boolean isResubscribing(long epoch) {
         long lastEpoch = openedEpoch;
         return lastEpoch != 0 && lastEpoch != epoch;

@@ -161,10 +161,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         scheduler.enqueue(this, isSparse, ticket);
     }
 
-    /**
-     * Whether the queue has few bytes ready, or little was sent since the last wait and the average ready message is
-     * small.
-     */
+    /** Whether few bytes are ready, or this turn's bytes plus an average message stay within the sparse limit. */
     private boolean isSparse() {
         Leadership leadership = replica.leadership(epoch);
         long readyBytes = leadership == null ? 0 : leadership.queue().readyBytes();

@@ -39,9 +39,7 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Initial backoff after a refusal, so that the metadata with the new leader can reach both nodes. */
     private static final long INITIAL_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /**
-     * Maximum backoff. A moving or paused leader refuses for a while, and each retry resends all unconfirmed publishes.
-     */
+    /** A moving or paused leader refuses for a while, and each retry resends all unconfirmed publishes. */
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(320);
 
     /** Manages the origins of one queue. Called on the origin's executor. */

@@ -150,7 +150,7 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
         }
     }
 
-    /** Routes a leader's response to the origin of a local channel. @param caller the calling executor */
+    /** Routes a leader's response to the origin of a local channel. */
     void onLeaderMessage(SerialExecutor caller, OriginMessage.ToOrigin message) {
         if (isLeaderUnresponsive && message instanceof OriginMessage.PublishResult) {
             isLeaderUnresponsive = false;

@@ -5,10 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 
-/**
- * Tracks the leader of one queue incarnation according to the applied metadata. Written by the metadata apply thread,
- * and may be read from any thread.
- */
+/** A queue incarnation's leader in the applied metadata. Written by the apply thread, and read from any thread. */
 final class QueueRoute {
     private final QueueName name;
     private final long incarnation;
@@ -76,7 +73,6 @@ final class QueueRoute {
                         + "queue " + name + " is down or inaccessible");
     }
 
-    /** Returns the error for a client whose queue has been deleted. */
     QueueUnavailableException deletedError() {
         return new QueueUnavailableException("no queue " + name);
     }

@@ -26,7 +26,7 @@ final class RemoteFrame {
     static final byte CLOSE = 8;
     /** Carries an {@link io.leveret.node.cluster.replication.core.OriginMessage} to a leader. */
     static final byte TO_LEADER = 9;
-    /** Requests the message ids of deliveries. */
+
     static final byte REQUEST_MESSAGE_IDS = 10;
 
     static final byte LIMIT = 11;
@@ -100,10 +100,7 @@ final class RemoteFrame {
                 .flip();
     }
 
-    /**
-     * Encodes the options that the leader needs. The only argument sent is x-priority, as the origin handles leader
-     * changes.
-     */
+    /** Encodes what the leader needs. Of the arguments, that is only x-priority: the origin handles failover. */
     static ByteBuffer subscribe(
             long sessionId, long incarnation, long epoch, SubscriptionOptions options, boolean needsMessageIds) {
         byte[] id = options.consumerId().getBytes(StandardCharsets.UTF_8);
@@ -123,11 +120,6 @@ final class RemoteFrame {
         return priority instanceof Number number ? number.intValue() : 0;
     }
 
-    /**
-     * A decoded subscribe frame.
-     *
-     * @param needsMessageIds whether the subscriber needs the message ids of its deliveries
-     */
     record SubscribeRequest(SubscriptionOptions options, boolean needsMessageIds) {}
 
     static SubscribeRequest readSubscribeRequest(ByteBuffer in) {

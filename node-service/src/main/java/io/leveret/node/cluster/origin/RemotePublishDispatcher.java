@@ -24,7 +24,7 @@ final class RemotePublishDispatcher {
 
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** Called on the link's executor. */
+    /** Hands a message to its leader. Called on the link's executor. */
     void dispatch(PeerLink link, int creditBytes, LocalReplica replica, OriginMessage.ToLeader message) {
         SerialExecutor executor = replica.executor();
         Runnable task = () -> {

@@ -206,10 +206,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    /**
-     * Runs the task on the executor, then returns the frame's credit. @param target null if there is no
-     * receiver
-     */
+    /** Runs the task on the executor, which is null if there is no receiver, then returns the frame's credit. */
     private static void runAndRelease(PeerLink link, int credit, @Nullable SerialExecutor target, Runnable task) {
         if (target == null) {
             link.release(TrafficClass.CLIENT, credit);

@@ -15,7 +15,7 @@ final class StallDetector {
     private final SerialExecutor executor;
     private final NodeClock clock;
     private long lastTickNanos;
-    /** Counted in ticks, because the process may stall again. */
+    /** Recovery is measured in ticks instead of time, because the process may stall again. */
     private int ticksUntilRecovered;
 
     StallDetector(SerialExecutor executor, NodeClock clock) {

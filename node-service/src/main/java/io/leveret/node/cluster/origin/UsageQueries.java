@@ -83,7 +83,7 @@ final class UsageQueries implements UsageSource, MajorityListener {
         resumedNanos = clock.nanoTime();
     }
 
-    /** Runs while the store still shows the previous image, so no round omits a node before its departure is recorded. */
+    /** Runs before the store shows the change, so no round omits a node before its departure is recorded. */
     private void beforeChange(ClusterDelta delta, ClusterImage next) {
         if (!delta.isReload() && delta.nodes().isEmpty()) {
             return;

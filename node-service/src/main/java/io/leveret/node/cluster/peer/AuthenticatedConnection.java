@@ -3,9 +3,5 @@ package io.leveret.node.cluster.peer;
 import io.leveret.model.NodeName;
 import io.netty.channel.Channel;
 
-/**
- * A connection on which both sides have proved that they have the cluster secret.
- *
- * @param boot the boot of the peer's process
- */
+/** A connection to one boot of a peer, on which both sides have proved that they have the cluster secret. */
 record AuthenticatedConnection(Channel channel, PeerFrameDecoder decoder, NodeName peer, long boot) {}

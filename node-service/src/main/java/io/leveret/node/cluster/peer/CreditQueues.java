@@ -44,10 +44,7 @@ final class CreditQueues {
         }
     }
 
-    /**
-     * Returns and clears the mask of classes that became full since the last call. Credit may have returned before the
-     * owner noticed.
-     */
+    /** Returns and clears the mask of classes that were full at any time since the last call, even briefly. */
     int takeFilledMask() {
         return filledMask.getAndSet(0);
     }
@@ -80,11 +77,7 @@ final class CreditQueues {
         return segment.payloadBytes() + (body == null || isCounted ? 0L : body.length);
     }
 
-    /**
-     * Writes as many segments as the credit allows.
-     *
-     * @param writer returns the size of the shared body if it had to send that too, otherwise 0
-     */
+    /** Writes as many segments as credit allows. The writer returns the size of any shared body that it sent. */
     void send(ToIntFunction<Segment> writer) {
         for (TrafficClass trafficClass : CLASSES) {
             int classIndex = trafficClass.ordinal();

@@ -62,20 +62,10 @@ final class NettyPeerLink implements PeerLink {
      */
     static final long MAX_WAITING_BYTES = HeapBudget.STALLED_LINK.bytes();
 
-    /**
-     * The identifiers of a link.
-     *
-     * @param number local number, never reused within this process
-     * @param id assigned by the accepting node, and known to both sides
-     */
+    /** A link's local number, never reused in this process, and its shared id, assigned by the accepting node. */
     record Identity(long number, long id) {}
 
-    /**
-     * Limits beyond which a connection or a link is closed.
-     *
-     * @param peerTimeoutMillis a connection is replaced once the peer has been silent for half of this time
-     * @param maxWaitingBytes see {@link #MAX_WAITING_BYTES}
-     */
+    /** A connection is replaced after half the peer timeout without data. See also {@link #MAX_WAITING_BYTES}. */
     record Limits(long peerTimeoutMillis, long maxWaitingBytes) {}
 
     private final SerialExecutor executor;
@@ -196,11 +186,7 @@ final class NettyPeerLink implements PeerLink {
         return peerBoot == boot && identity.id() == peerPosition.linkId();
     }
 
-    /**
-     * Drops the current connection, and keeps the link open for the next one.
-     *
-     * @return the position to resume at, or {@link ResumePosition#NONE} if the link is closed
-     */
+    /** Drops the connection but keeps the link. Returns where to resume, or {@code NONE} if the link is closed. */
     ResumePosition interrupt(String reason) {
         executor.assertInExecutor();
         Connection oldConnection = connection;
@@ -217,10 +203,8 @@ final class NettyPeerLink implements PeerLink {
     }
 
     /**
-     * Resumes this link over a new connection.
-     *
-     * @param peerPosition the position up to which the peer has received
-     * @return false if the link is closed, for example because the two sides' positions are inconsistent
+     * Resumes this link over a new connection, from the position that the peer has reached. Returns false if the link
+     * is closed, for example because the two sides' positions are inconsistent.
      */
     boolean resume(AuthenticatedConnection newConnection, ResumePosition peerPosition) {
         executor.assertInExecutor();

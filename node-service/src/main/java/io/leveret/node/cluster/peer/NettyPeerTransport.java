@@ -32,10 +32,8 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * Starts listening for connections from peers.
-     *
-     * @return the bound port, which is chosen by the system if the configured port is 0
-     * @throws java.io.UncheckedIOException if the address cannot be bound
+     * Starts listening, and returns the bound port, which the system chooses if the configured port is 0. Throws
+     * {@link java.io.UncheckedIOException} if the address cannot be bound.
      */
     public int start() {
         return server.start();
@@ -66,10 +64,7 @@ public final class NettyPeerTransport implements PeerTransport, AutoCloseable {
         client.probe(address, callback);
     }
 
-    /**
-     * Completes with whether the member's host refuses connections to its link port, which proves that no process is
-     * running.
-     */
+    /** Checks whether the member's host refuses connections to its link port, which proves that no process runs. */
     public CompletionStage<Boolean> checkConnectionRefused(NodeName member) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         client.probePort(member, outcome -> result.complete(outcome == PeerClient.PortStatus.REFUSED));

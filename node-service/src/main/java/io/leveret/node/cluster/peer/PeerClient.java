@@ -104,9 +104,7 @@ final class PeerClient {
         UNKNOWN
     }
 
-    /**
-     * Checks whether anything is listening on a member's port. @param callback called once, from an arbitrary thread
-     */
+    /** Checks whether anything listens on a member's port. The callback runs once, on an arbitrary thread. */
     void probePort(NodeName member, Consumer<PortStatus> callback) {
         InetSocketAddress address = addresses.get(member);
         if (address == null) {

@@ -30,7 +30,6 @@ public record PeerConfig(
         }
     }
 
-    /** Creates settings for links without TLS. */
     public PeerConfig(
             NodeName self, long boot, InetSocketAddress listenAddress, byte[] secret, long peerTimeoutMillis) {
         this(self, boot, listenAddress, secret, peerTimeoutMillis, null);

@@ -32,10 +32,7 @@ final class PeerFrameDecoder extends ChannelInboundHandlerAdapter {
     private int maxLength = PeerFrame.MAX_HANDSHAKE_LENGTH;
     private boolean isStopped;
 
-    /**
-     * The incomplete next frame. The array has the size of that frame, or of the length field until the length is
-     * known.
-     */
+    /** The incomplete next frame. Sized for that frame, or for the length field until the length is known. */
     private byte[] partial = EMPTY;
 
     private int partialBytes;

@@ -37,19 +37,14 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
 
     /** Receives the result of the handshake, which is reported exactly once. */
     interface Callback {
-        /**
-         * Returns the position at which the link to this peer process resumes, if there is one. Called on the
-         * initiator.
-         */
+        /** Called on the initiator. Returns the resume position of the link to this peer process, if there is one. */
         default ResumePosition prepareResume(String peer, long peerBoot) {
             return ResumePosition.NONE;
         }
 
         /**
-         * Called when both sides have proved the secret. The acceptor then opens or resumes the link, and sends
-         * {@link PeerHandshake#sendWelcome}.
-         *
-         * @param position the peer's resume position
+         * Called with the peer's resume position when both sides have proved that they have the secret. The acceptor
+         * then opens or resumes the link, and calls {@link PeerHandshake#sendWelcome}.
          */
         void onAuthenticated(String peer, long peerBoot, boolean isProbe, ResumePosition position);
 
@@ -214,9 +209,8 @@ final class PeerHandshake implements PeerFrameDecoder.Sink {
     }
 
     /**
-     * Notifies the initiator that the link is open. The acceptor sends this before any other frame of the link.
-     *
-     * @param position has a different link id than the initiator's position if this is a new link
+     * Notifies the initiator that the link is open. The acceptor sends this before any other frame of the link. For a
+     * new link, the position's link id differs from the one that the initiator sent.
      */
     void sendWelcome(ResumePosition position) {
         send(PeerFrame.WELCOME, putPosition(ByteBuffer.allocate(POSITION_BYTES), position));

@@ -34,10 +34,8 @@ public interface PeerLink {
     long readCount();
 
     /**
-     * Sends a liveness probe to the peer's event loop, unless one is already outstanding. Requires no credit.
-     *
-     * @return a counter that does not advance while this link's own executor is stalled, and can neither send nor
-     *     receive
+     * Sends a liveness probe to the peer's event loop, unless one is outstanding. Requires no credit. Returns a counter
+     * that does not advance while this link's own executor is stalled.
      */
     long probe();
 
@@ -61,9 +59,7 @@ public interface PeerLink {
      */
     boolean isWritable(TrafficClass trafficClass);
 
-    /**
-     * Returns credit to the peer for frames that a service with {@link PeerService#releasesCreditManually} has handled.
-     */
+    /** Returns credit to the peer for handled frames. See {@link PeerService#releasesCreditManually}. */
     void release(TrafficClass trafficClass, int bytes);
 
     /** Closes the link and notifies the peer. */

@@ -79,19 +79,13 @@ final class PeerLinks {
         links.values().forEach(link -> link.close("this node is stopping"));
     }
 
-    /**
-     * Returns the event loops for the next connection to a peer. A link stays on its loop. @param peer empty for a
-     * probe
-     */
+    /** Returns the loops for a connection to a peer (empty name for a probe). A link stays on its loop. */
     EventLoopGroup groupFor(String peer) {
         NettyPeerLink link = peer.isEmpty() ? null : links.get(new NodeName(peer));
         return link == null ? loops.group() : loops.groupOf(link.executor());
     }
 
-    /**
-     * Interrupts the existing link, if any, for an outbound connection and returns its resume position. Called on the
-     * connection's loop.
-     */
+    /** Interrupts the peer's link, if any, and returns its resume position. Called on the new connection's loop. */
     ResumePosition prepareResume(NodeName peer, long boot, Channel channel) {
         NettyPeerLink link = links.get(peer);
         return link != null && link.peerBoot() == boot && link.executor() == executorOf(channel)
@@ -138,10 +132,8 @@ final class PeerLinks {
     }
 
     /**
-     * Starts a new link, replacing any older one. Listeners are first notified that the older link is down.
-     *
-     * @param id the link id assigned by the accepting node
-     * @param beforeStart runs after the older link, if any, has closed, just before this one starts
+     * Starts a link with the id that the accepting node assigned. Any older link is first closed and reported as down,
+     * and then {@code beforeStart} runs.
      */
     private void startLink(AuthenticatedConnection conn, long id, Runnable beforeStart) {
         NodeName peer = conn.peer();

@@ -28,9 +28,8 @@ public interface PeerListener {
     default void onWritable(PeerLink link, TrafficClass trafficClass) {}
 
     /**
-     * Called when a connection is refused, because the secret or protocol version differs, or a node name is wrong.
-     *
-     * @param peer the peer's node name, or its address if the name is unknown
+     * Called when a connection is refused, because the secret or protocol version differs, or a node name is wrong. The
+     * peer is given by its node name, or by its address if the name is unknown.
      */
     default void onConnectionRefused(String peer, PeerRefusal reason) {}
 }

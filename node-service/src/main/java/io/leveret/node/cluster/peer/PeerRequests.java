@@ -98,8 +98,7 @@ public final class PeerRequests implements PeerService, PeerListener {
         byte kind = payload.get();
         long requestId = payload.getLong();
         if (kind == REQUEST) {
-            // Earlier frames may be waiting to be handed to other executors at the end of this batch, and must go
-            // first.
+            // Earlier frames may be waiting for their handover at the end of this batch, and must go first.
             link.executor().atEndOfBatch(() -> handleRequest(link, requestId, payload));
         } else if (kind == RESPONSE) {
             executor.run(() -> complete(requestId, new PeerResponse.Success(payload)));

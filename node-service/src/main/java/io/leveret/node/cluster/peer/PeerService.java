@@ -14,11 +14,7 @@ public interface PeerService {
      */
     void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
 
-    /**
-     * Handles a frame sent with {@link PeerOutbox#sendShared}.
-     *
-     * @param credit the credit to release for the frame, which includes the body unless it was cached
-     */
+    /** Handles a frame sent with {@link PeerOutbox#sendShared}. Its credit includes the body unless it was cached. */
     default void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int credit) {
         throw new IllegalArgumentException("unexpected shared body");
     }

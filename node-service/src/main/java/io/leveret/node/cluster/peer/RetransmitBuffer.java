@@ -54,7 +54,7 @@ final class RetransmitBuffer {
         }
     }
 
-    /** May be called from any thread. */
+    /** Returns the number of retained bytes that the peer has not acknowledged. May be called from any thread. */
     long unacknowledgedBytes() {
         return unacknowledgedBytes;
     }

@@ -85,7 +85,7 @@ final class SharedBodies {
                 .flip();
     }
 
-    /** Handles a BODY frame. Returns false if the frame is malformed */
+    /** Handles a BODY frame. Returns false if the frame is malformed. */
     boolean onBodyFrame(ByteBuffer payload) {
         if (payload.remaining() < HEADER_BYTES) {
             return false;

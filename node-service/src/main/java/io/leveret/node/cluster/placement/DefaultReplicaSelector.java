@@ -35,10 +35,7 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
     private final String defaultLocator;
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
-    /**
-     * @param random used by the {@code random} locator
-     * @param defaultLocator used if neither the queue argument nor the policy specifies a locator
-     */
+    /** The default locator applies if neither a queue argument nor the policy specifies one. */
     public DefaultReplicaSelector(Randomness random, String defaultLocator) {
         this.random = random;
         this.defaultLocator = defaultLocator;

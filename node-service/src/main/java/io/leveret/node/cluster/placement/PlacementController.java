@@ -104,11 +104,7 @@ public final class PlacementController implements AutoCloseable {
     private boolean isLivenessCheckScheduled;
     private volatile boolean isClosed;
 
-    /**
-     * Creates a controller, which does nothing until {@link #start}.
-     *
-     * @param mover requests a planned move from a queue's leader; the request may be lost
-     */
+    /** Creates a controller. {@code mover} requests a move from a queue's leader; requests may be lost. */
     public PlacementController(
             MetadataStore store,
             Liveness liveness,
@@ -145,33 +141,24 @@ public final class PlacementController implements AutoCloseable {
     }
 
     /**
-     * Moves replicas and then leaders, to even out the total queue weight that each node holds and leads. May run on
-     * any node.
-     *
-     * @param weights the weight of each queue; a queue with weight 0 is not moved
-     * @return a stage that completes once the moves are planned
+     * Moves replicas and then leaders, to even out the total queue weight that each node holds and leads. Queues with
+     * weight 0 stay. May run on any node. Completes once the moves are planned.
      */
     public CompletionStage<RebalanceTracker> rebalance(ToLongFunction<QueueName> weights, boolean includeReplicas) {
         return rebalancer.start(weights, includeReplicas);
     }
 
-    /** Cancels all replica moves, and thereby any node's rebalance. @return the number of cancelled moves */
+    /** Cancels all replica moves, and thereby any node's rebalance. Completes with the number of cancelled moves. */
     public CompletionStage<Integer> cancelRebalance() {
         return rebalancer.cancel();
     }
 
-    /**
-     * Moves the leaders of these queues to this node, if it has an in-sync mirror that the policy allows. Thread-safe.
-     */
+    /** Moves these queues' leaders to this node, where it has an in-sync mirror that policy allows. Thread-safe. */
     public void moveLeadersToLocalNode(List<QueueName> queues) {
         moveLeaders(queues, store.localNode());
     }
 
-    /**
-     * Like {@link #moveLeadersToLocalNode}, for any target node.
-     *
-     * @return the number of attempted moves, once they have finished
-     */
+    /** Like {@link #moveLeadersToLocalNode}, for any node. Completes with the number of attempted moves. */
     public CompletionStage<Integer> moveLeaders(List<QueueName> queues, NodeName target) {
         ClusterImage image = store.cluster();
         List<QueuePlacement> placements = queues.stream()
@@ -187,9 +174,7 @@ public final class PlacementController implements AutoCloseable {
         return mover.move(steps).thenApply(outcome -> steps.size());
     }
 
-    /**
-     * Returns an error message for each queue that cannot be planned. Populated only on the Raft leader. Thread-safe.
-     */
+    /** Returns an error message for each queue that cannot be planned. Empty on Raft followers. Thread-safe. */
     public Map<QueueName, String> failures() {
         return Map.copyOf(failures);
     }
@@ -263,7 +248,6 @@ public final class PlacementController implements AutoCloseable {
                 .forEach(queue -> dirtyQueues.add(queue.name())));
     }
 
-    /** Starts a sweep over all queues. */
     private void startSweep() {
         // Changes may have been missed while another node was the Raft leader.
         lastDefinitions = store.cluster().definitions();

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>no mirroring: the current leader, without mirrors;
- * <li>{@code desiredForAll}: every live node. A node that is down keeps its replica, which catches up when the node
- *     returns;
+ * <li>{@code all}: every live node. A node that is down keeps its replica, which catches up when the node returns;
  * <li>{@code exactly n}: the leader, and the nodes that {@link ZoneAwareSelector} chooses. It prefers the target of a
  *     {@link ReplicaMove}, then the oldest in-sync mirrors, then the oldest of the rest. A mirror that is down does not
  *     count, unless {@code ha-replace-lost} is false. It is kept until enough others are in sync;

@@ -28,21 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
-    /**
-     * @param leaderMoves the leader moves, which follow the replica moves
-     * @param newLeaders the final leader of each queue whose leader changes, by incarnation
-     */
+    /** Replica moves, then leader moves, and by incarnation the final leader of each queue whose leader changes. */
     record Plan(
             List<ReplicaMove> replicaMoves,
             List<Move.Step> leaderMoves,
             Map<Long, NodeName> newLeaders,
             List<String> notes) {}
 
-    /**
-     * Returns a summary of a rebalance's moves, sorted by node.
-     *
-     * @param weights the weight of each queue; a queue with weight 0 is not moved
-     */
+    /** Returns a summary of a rebalance's moves, sorted by node. Queues with weight 0 are not moved. */
     public RebalancePlan preview(ClusterImage image, ToLongFunction<QueueName> weights, boolean includeReplicas) {
         Plan plan = plan(image, weights, includeReplicas);
         return new RebalancePlan(

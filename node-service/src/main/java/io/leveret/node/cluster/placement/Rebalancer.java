@@ -53,7 +53,7 @@ final class Rebalancer {
         this.mover = mover;
     }
 
-    /** Thread-safe. See {@link PlacementController#rebalance}. */
+    /** See {@link PlacementController#rebalance}. Thread-safe. */
     CompletionStage<RebalanceTracker> start(ToLongFunction<QueueName> weights, boolean includeReplicas) {
         return store.clusterUpToDate().thenApply(image -> {
             RebalancePlanner.Plan plan = planner.plan(image, weights, includeReplicas);
@@ -76,7 +76,7 @@ final class Rebalancer {
         });
     }
 
-    /** Thread-safe. See {@link PlacementController#cancelRebalance}. */
+    /** See {@link PlacementController#cancelRebalance}. Thread-safe. */
     CompletionStage<Integer> cancel() {
         return store.clusterUpToDate().thenCompose(image -> {
             CompletableFuture<?>[] releases = ReplicaMove.tasks(image).entrySet().stream()

@@ -90,9 +90,7 @@ final class ReplicaBalancer {
         return immovableCount;
     }
 
-    /**
-     * Adds the queue's pending move, if any, to the plan. Returns whether all its desired replicas are then in sync.
-     */
+    /** Adds the queue's pending move, if any, to the plan. Returns whether its desired replicas are then in sync. */
     private boolean planPendingMove(PlannedQueue queue, MirroringPolicy policy) {
         QueuePlacement current = queue.before;
         NodeName leader = current.leader();

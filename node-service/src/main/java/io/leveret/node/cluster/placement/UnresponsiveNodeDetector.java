@@ -40,13 +40,11 @@ public final class UnresponsiveNodeDetector {
      * Returns the nodes whose queues should be taken over. A node that stays unresponsive is returned periodically.
      *
      * @param readCounts the suspected nodes, each with a counter that changes whenever data arrives on its link
-     * @param unresponsiveVoters the number of {@code voterCount} that do not respond to Raft, including those that are
-     *     down
+     * @param unresponsiveVoters the number of voters that do not respond to Raft, including those that are down
      */
     public List<NodeName> check(Map<NodeName, Long> readCounts, int unresponsiveVoters, int voterCount) {
         if (voterCount - unresponsiveVoters < Majority.of(voterCount)) {
-            // This node may be the one that receives nothing. If it can still send, the others would commit its
-            // proposals.
+            // This node may be the one that receives nothing. If it can send, its proposals would still commit.
             suspects.clear();
             return List.of();
         }

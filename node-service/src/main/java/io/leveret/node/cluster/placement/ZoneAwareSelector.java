@@ -15,11 +15,7 @@ import java.util.stream.Stream;
 final class ZoneAwareSelector {
     private ZoneAwareSelector() {}
 
-    /**
-     * @param fixedNodes nodes that hold the queue regardless
-     * @param preferred nodes that win a tie between zones, best first
-     * @return up to {@code count} additional nodes
-     */
+    /** Returns up to {@code count} nodes besides the fixed ones. Preferred nodes, best first, win ties. */
     static List<NodeName> choose(PlannedLoads loads, List<NodeName> fixedNodes, List<NodeName> preferred, int count) {
         List<NodeName> selected = new ArrayList<>(fixedNodes);
         List<NodeName> favoured = new ArrayList<>(preferred);
@@ -42,10 +38,7 @@ final class ZoneAwareSelector {
         return selected.subList(fixedNodes.size(), selected.size());
     }
 
-    /**
-     * Whether the node may displace an existing replica. A new node has not announced its zone yet, and a draining one
-     * is about to stop.
-     */
+    /** Excludes a new node, which has not announced its zone yet, and a draining one, which is about to stop. */
     private static boolean mayDisplace(PlannedLoads loads, NodeName node) {
         return loads.zone(node) != null && !loads.isDraining(node);
     }

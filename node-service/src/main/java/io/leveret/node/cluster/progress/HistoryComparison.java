@@ -23,10 +23,7 @@ final class HistoryComparison {
         OUTVOTED
     }
 
-    /**
-     * Starts a new round. A contradiction persists until its node opens a new link, because applied entries are never
-     * undone.
-     */
+    /** Starts a round. A contradiction persists until its node opens a new link, as entries are never undone. */
     void startRound() {
         matching.clear();
     }

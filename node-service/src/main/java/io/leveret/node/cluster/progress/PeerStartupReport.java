@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A peer's view of a node that is about to start. The peer responds regardless of its own state.
  *
  * @param clusterId the responder's cluster id, or null if it has none
- * @param seen the requester's highest progress mark that the responder has seen
+ * @param seen the highest progress mark that the responder has seen from the requester
  * @param isMember whether the requester is a member. Like {@code isVoter}, valid only in state {@code SERVING}.
  */
 public record PeerStartupReport(

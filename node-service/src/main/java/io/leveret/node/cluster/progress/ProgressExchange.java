@@ -85,11 +85,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private boolean isRoundRequested;
     private boolean isDisputed;
 
-    /**
-     * Creates the exchange, and persists the first mark of this boot.
-     *
-     * @param journalPosition increases whenever the journal stores something
-     */
+    /** Persists the first mark of this boot. The journal position grows whenever the journal stores something. */
     public ProgressExchange(
             RatisMetadataStore store,
             LongSupplier journalPosition,
@@ -188,10 +184,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         return delay;
     }
 
-    /**
-     * Records the last applied entry. Histories can diverge only after a pause, so the last entry of a burst is
-     * sufficient.
-     */
+    /** Records the last applied entry. Histories diverge only after a pause, so one entry per burst is enough. */
     private void sampleAppliedEntry(long now) {
         long index = store.lastApplied().index();
         if (index == sampledIndex) {

@@ -18,10 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Contents of the file that stores the progress marks of a node and its peers. See docs/internals/formats.md.
- * Immutable.
- *
- * @param unconfirmed metadata log entries that this node has applied, but not yet compared with a majority
+ * Contents of the file that stores the progress marks of a node and its peers, and the applied log entries that have
+ * not been compared with a majority yet. See docs/internals/formats.md. Immutable.
  */
 public record ProgressFile(
         ProgressMark localMark, Map<NodeName, ProgressMark> peerMarks, List<AppliedEntry> unconfirmed) {
@@ -88,10 +86,7 @@ public record ProgressFile(
         file(dataDir).write(out.finishWithChecksum());
     }
 
-    /**
-     * Returns the mark of a directory last used in the given boot. Release 0.3.0 raises the boot without updating this
-     * file.
-     */
+    /** Returns the mark of a directory with the given last boot. Release 0.3.0 boots without updating the file. */
     public ProgressMark localMarkForBoot(long boot) {
         return localMark.boot() == boot ? localMark : new ProgressMark(boot, 0);
     }

@@ -93,7 +93,7 @@ final class BarrierReads {
         nextAttempt = now;
     }
 
-    /** Nudges the leader if that is due. Returns the nanoseconds until the next step is due. */
+    /** Nudges the leader if needed. Returns the nanoseconds until the next step is due. */
     private long nudgeIfDue(long now) {
         if (inFlightBarrier == null) {
             return RETRY_NANOS;

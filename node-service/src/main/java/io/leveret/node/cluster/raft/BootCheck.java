@@ -18,8 +18,7 @@ public final class BootCheck {
 
     /**
      * Fails if the boot is too low, after raising the stored boot above the recorded one for the next start.
-     *
-     * @param hadLog whether the data directory belonged to this cluster before this start
+     * {@code hadLog} is whether the data directory belonged to this cluster before this start.
      */
     static void verifyBoot(MetadataSettings settings, NodeIdentity identity, ClusterImage image, boolean hadLog)
             throws IOException {

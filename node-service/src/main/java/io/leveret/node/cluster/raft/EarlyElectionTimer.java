@@ -25,7 +25,7 @@ final class EarlyElectionTimer {
         return exitedNode != null;
     }
 
-    /** Whether it is this node's turn to stand. @param leader the Raft leader, or null during an election */
+    /** Returns whether it is this node's turn to stand. The Raft leader is null during an election. */
     boolean checkDue(long now, NodeName self, @Nullable NodeName leader, Set<NodeName> voters) {
         NodeName exited = exitedNode;
         if (exited == null) {

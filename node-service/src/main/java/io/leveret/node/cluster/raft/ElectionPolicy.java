@@ -70,10 +70,7 @@ final class ElectionPolicy {
                         .anyMatch(peer -> peer.getId().equals(current.getId()));
     }
 
-    /**
-     * Starts an election immediately instead of waiting for the timeout, using Ratis's mechanism for leadership
-     * transfer.
-     */
+    /** Starts an election without waiting for the timeout, using Ratis's mechanism for leadership transfer. */
     void startElectionNow() {
         RaftServer.Division current = division;
         RaftPeerId leader = current == null ? null : current.getInfo().getLeaderId();

@@ -29,7 +29,6 @@ final class FollowerCommitAdvancer {
     private volatile LogPosition lastApplied = new LogPosition(0, 0, -1);
     private volatile boolean isClosed;
 
-    /** @param wakeWorker triggers a step */
     FollowerCommitAdvancer(Runnable wakeWorker) {
         this.wakeWorker = wakeWorker;
     }

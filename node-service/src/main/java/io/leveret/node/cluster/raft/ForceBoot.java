@@ -84,11 +84,7 @@ public final class ForceBoot {
         return Objects.requireNonNullElse(settings.readState().forcedBootRemovals(), List.of());
     }
 
-    /**
-     * Prepares the closed store to rejoin the survivor of a forced boot on its next start, and creates the report.
-     *
-     * @param messageCounts the number of messages in each journal stream
-     */
+    /** Prepares the closed store to rejoin a force-booted node, and creates the report. Counts are per stream. */
     public static void prepareRejoin(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> messageCounts)
             throws IOException {
         new ForceBootReport(
@@ -105,9 +101,7 @@ public final class ForceBoot {
 
     /**
      * Saves the image that a forced boot starts with, to distinguish queues deleted later from queues that this node
-     * never had.
-     *
-     * @return the saved image, which is that of the first attempt if the boot was interrupted
+     * never had. Returns the saved image, which is that of the first attempt if the boot was interrupted.
      */
     public static ClusterImage saveInitialImage(Path dir, ClusterImage image) throws IOException {
         Path file = FileTree.createDirectories(dir.resolve(IMAGES_DIR)).resolve(image.generation() + ".image");
@@ -128,7 +122,7 @@ public final class ForceBoot {
         return List.copyOf(replicas);
     }
 
-    /** Deletes the images behind {@link #formerReplicas}, once all nodes have rejoined or been removed. */
+    /** Deletes the images that {@link #formerReplicas} reads, once all nodes have rejoined or been removed. */
     public static void deleteSavedImages(Path dir) throws IOException {
         FileTree.delete(dir.resolve(IMAGES_DIR));
     }

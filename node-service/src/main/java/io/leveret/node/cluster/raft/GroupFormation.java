@@ -205,10 +205,7 @@ final class GroupFormation {
         isComplete = true;
     }
 
-    /**
-     * Returns this node's voter entry with a former address or name, or null. It is removed first, so that no process
-     * votes twice.
-     */
+    /** Finds this node's voter entry with an old address or name. It is removed first, to prevent double votes. */
     private @Nullable RaftPeerId findOutdatedSelf(LeaderView view) throws IOException {
         if (view.hasOldAddress(raft.selfPeer())) {
             return raft.self();
@@ -248,10 +245,8 @@ final class GroupFormation {
     }
 
     /**
-     * Checks why no Raft leader is contacting this node. Rejoins if the leader has an outdated address for it, or has
-     * aborted its join.
-     *
-     * @return whether the leader reports that this node is no longer a member
+     * Checks why no Raft leader is contacting this node, and returns whether the leader reports that it is no longer a
+     * member. Rejoins if the leader has an outdated address for it, or has aborted its join.
      */
     boolean checkRemovedByLeader() {
         LeaderView view = findLeaderView();

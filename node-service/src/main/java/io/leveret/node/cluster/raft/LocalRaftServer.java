@@ -167,10 +167,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         electionPolicy.start(division());
     }
 
-    /**
-     * Fails if the port is in use. Ratis would call {@code System.exit}, whose shutdown hook waits for this thread to
-     * finish starting.
-     */
+    /** Fails if the port is in use. Ratis would call {@code System.exit}, whose hook waits for this thread. */
     private static void requirePortFree(InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(address);
@@ -366,11 +363,9 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
     }
 
     /**
-     * Transfers the leadership to another voter. If that voter is down or lagging, this node is still the leader a
-     * second later, and the next attempt picks another voter. Does nothing if this node is not the leader, or has just
-     * tried.
-     *
-     * @return whether a transfer was attempted
+     * Transfers the leadership to another voter, and returns whether it tried. If that voter is down or lagging, this
+     * node is still the leader a second later, and the next attempt picks another voter. Does nothing if this node is
+     * not the leader, or has just tried.
      */
     boolean stepDown(long nowNanos) {
         List<RaftPeerId> others = currentVoters().stream()
@@ -415,7 +410,6 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         return electionPolicy;
     }
 
-    /** Takes a snapshot immediately. */
     CompletableFuture<RaftClientReply> takeSnapshot() {
         return server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                 clientId, self, groupId, callIds.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS));

@@ -61,10 +61,7 @@ final class LogAppenderMonitor {
                 });
     }
 
-    /**
-     * Whether this node replicates to a node that is not a voter yet. Only a new entry reveals that such a node has
-     * caught up.
-     */
+    /** Whether this node replicates to a learner. Only a new entry reveals that a learner has caught up. */
     static boolean hasLearner(RaftServer.Division division) {
         return RatisInternals.appenders(division)
                 .anyMatch(appender -> division.getRaftConf().getPeer(appender.getFollowerId()) == null);

@@ -21,10 +21,7 @@ final class MajorityMonitor {
     private @Nullable CompletableFuture<@Nullable Void> catchUpRead;
     private volatile boolean isSuspended;
 
-    /**
-     * @param onCaughtUp called after each successful read; returns whether the store was already started, so that
-     *     listeners are notified
-     */
+    /** @param onCaughtUp runs after each successful read; returns false during startup, to skip the listeners */
     MajorityMonitor(LocalRaftServer raft, BarrierReads reads, MajorityState state, BooleanSupplier onCaughtUp) {
         this.raft = raft;
         this.reads = reads;

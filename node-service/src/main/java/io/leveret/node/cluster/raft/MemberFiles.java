@@ -72,7 +72,7 @@ public final class MemberFiles {
         return new MemberFiles(MetadataDirectory.resolve(dataDir));
     }
 
-    /** Reads the member state. @param groupDirs maps a generation to its Raft group directory */
+    /** Reads the member state. The function maps a generation to its Raft group directory. */
     MemberState readState(IntFunction<Path> groupDirs) throws IOException {
         // Read in this order, because a running node stores its cluster's generation before it creates a log.
         boolean hasLog = MetadataDirectory.hasLog(directory);
@@ -106,13 +106,12 @@ public final class MemberFiles {
         writeRoster(rosterFile, cluster);
     }
 
-    /** Records that this node enters a cluster. @param isJoining false if the node may be a founder of a new cluster */
+    /** Records that this node enters a cluster. {@code isJoining} is false if it may be a founder. */
     public void enter(Roster cluster, boolean isJoining) throws IOException {
         if (isJoining) {
             writeJoinState(JoinState.JOINING);
         } else if (roster().isEmpty() && readJoinState() == JoinState.JOINING) {
-            // Left over from an interrupted join. The node would wait forever for the cluster that it is about to
-            // found.
+            // Left over from an interrupted join. The node would wait forever for the cluster that it is to found.
             writeJoinState(JoinState.NONE);
         }
         store(cluster);
@@ -178,9 +177,8 @@ public final class MemberFiles {
     }
 
     /**
-     * The node that last used a data directory. Stored in order to detect copies of the directory.
-     *
-     * @param listener the IP address and port of its control API, which is unique among running nodes
+     * The node that last used a data directory, stored to detect copies of the directory. The listener is the IP
+     * address and port of its control API, which is unique among running nodes.
      */
     public record Owner(NodeName node, String listener) {}
 
@@ -260,10 +258,7 @@ public final class MemberFiles {
         }
     }
 
-    /**
-     * Adopts the cluster's generation, on a node without a log. Drops any interrupted force_boot, which must not apply
-     * to it.
-     */
+    /** Adopts the cluster's generation, on a node without a log. Drops any interrupted force_boot as obsolete. */
     void adoptGeneration(int clusterGeneration) throws IOException {
         delete(forcedBootFile);
         write(generationFile, clusterGeneration + "\n");
@@ -302,10 +297,7 @@ public final class MemberFiles {
         writeJoinState(JoinState.JOINING);
     }
 
-    /**
-     * Restores the retired log for a forced boot of a node that has not caught up. A partial new log would not list all
-     * its queues.
-     */
+    /** Restores the retired log to force-boot a node that has not caught up, as its new log may lack queues. */
     void restoreRetiredLog(Path groupDir) throws IOException {
         if (FileTree.exists(retiredLog)) {
             discard(groupDir);
@@ -335,10 +327,7 @@ public final class MemberFiles {
         }
     }
 
-    /**
-     * Whether this node has served after a different forced boot than the cluster's, so that both may have used the
-     * same ids.
-     */
+    /** Whether this node served after another forced boot than the cluster's, so that their ids may collide. */
     public boolean hasDivergedFrom(MajorityReport cluster) throws IOException {
         return cluster.storeId() != null && cluster.boot() < readFirstBoot().boot();
     }

@@ -52,9 +52,7 @@ public record MemberState(
         FORCING,
         /** Refuses to start, because the log belongs to a cluster with a different secret. */
         FOREIGN,
-        /**
-         * Has no log. Creates one with the other founders if none of them has a log, and otherwise joins as a learner.
-         */
+        /** Has no log. Creates one with the other founders if none has a log, and otherwise joins as a learner. */
         NEW,
         /** Has no log, but its cluster exists. Joins as a learner. */
         JOINING,

@@ -23,10 +23,8 @@ final class MetadataCorruptionCheck {
     private MetadataCorruptionCheck() {}
 
     /**
-     * Sets the metadata aside if it is corrupt.
-     *
-     * @param boot makes the name of the set-aside directory unique
-     * @throws IOException if this node is the only voter, so that no other node has the metadata
+     * Moves corrupt metadata to a directory that is named after the boot. Throws if this node is the only voter,
+     * because no other node has the metadata.
      */
     static void setAsideIfCorrupt(MetadataSettings settings, long boot) throws IOException {
         Path groupDir = settings.groupDirectory(settings.readState().generation());

@@ -32,7 +32,6 @@ public final class MetadataDirectory {
         return !listGroups(dir).isEmpty();
     }
 
-    /** Lists the Raft group directories within a directory. */
     static List<Path> listGroups(Path dir) throws IOException {
         List<Path> groups = new ArrayList<>();
         for (Path path : StoredLog.list(dir)) {
@@ -47,11 +46,7 @@ public final class MetadataDirectory {
         return FileTree.isDirectory(path) && FileTree.isDirectory(path.resolve("current"));
     }
 
-    /**
-     * Decodes all logs and their latest snapshots to check their format. Read-only, and ignores corruption.
-     *
-     * @throws UnknownFormatException if any of them was written by another release
-     */
+    /** Fails if another release wrote any log or latest snapshot. Read-only, and ignores corruption. */
     public static void checkVersions(Path dir) throws IOException {
         for (Path path : FileTree.list(dir)) {
             if (isGroup(path)) {

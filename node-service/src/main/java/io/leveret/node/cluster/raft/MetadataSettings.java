@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param node this node, which is one of the voters
  * @param voters the initial voters, identical on every node; used only when the cluster is formed
  * @param listenAddress the local address that the Raft server listens on
- * @param directory the directory for the log and the snapshots; nothing else may use it
+ * @param dir the directory for the log and the snapshots; nothing else may use it
  * @param clusterName derived from the secret, so nodes with different secrets never form a cluster
  * @param minElectionTimeout minimum election timeout; the maximum is twice as long
  * @param pauseAfter time without a majority after which the listeners are notified

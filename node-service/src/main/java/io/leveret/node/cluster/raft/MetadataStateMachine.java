@@ -150,9 +150,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         listener.onSnapshotLoaded(toPosition(snapshot.getTermIndex()), image);
     }
 
-    /**
-     * Ratis ignores a snapshot that it cannot read, and would start from a log that no longer reaches back far enough.
-     */
+    /** Ratis ignores a snapshot that it cannot read, and would start from a log that lacks the older entries. */
     private static void requireNoSnapshots(File dir) throws IOException {
         String[] files = dir.list((parent, name) ->
                 SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(name).matches());

@@ -12,10 +12,7 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/**
- * No-op metrics registry, which Ratis loads as a service instead of its own. Its metrics are unused, and would record
- * dozens of timings per entry.
- */
+/** No-op replacement for Ratis's metrics service, whose unused metrics would record dozens of timings per entry. */
 public final class NoRaftMetrics extends MetricRegistries {
     private record Registry(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {
         @Override

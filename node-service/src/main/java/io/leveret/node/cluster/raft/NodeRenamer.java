@@ -28,12 +28,7 @@ import java.util.concurrent.ExecutionException;
 public final class NodeRenamer {
     private NodeRenamer() {}
 
-    /**
-     * Blocks until the cluster has applied the pending rename, if there is one.
-     *
-     * @param store a store that has caught up
-     * @param aborted aborts the wait when it completes exceptionally
-     */
+    /** Blocks until any pending rename is applied or {@code aborted} fails. The store must have caught up. */
     public static void finish(MemberFiles files, MetadataStore store, CompletableFuture<?> aborted)
             throws IOException, InterruptedException, ExecutionException {
         RenameRequest rename = files.readRenameRequest().orElse(null);
@@ -48,11 +43,7 @@ public final class NodeRenamer {
         files.removeRenameRequest();
     }
 
-    /**
-     * Prepares a closed store to vote under the new name. May be repeated until the store is opened.
-     *
-     * @param settings the settings with the new name
-     */
+    /** Prepares a closed store to vote under the new name in the settings. May be repeated until it is opened. */
     public static void prepare(MetadataSettings settings) throws IOException {
         if (settings.voters().size() == 1) {
             ForceBoot.makeSoleVoter(
@@ -63,10 +54,8 @@ public final class NodeRenamer {
     }
 
     /**
-     * Stores a rename request for the next startup.
-     *
-     * @param settings the settings of the node to rename, whose store must be closed
-     * @throws IOException if the node cannot be renamed; the message gives the reason
+     * Stores a request to rename this node at its next startup. The store must be closed. If the node cannot be
+     * renamed, the exception's message gives the reason.
      */
     public static void requestRename(MetadataSettings settings, NodeName newName) throws IOException {
         NodeName oldName = settings.node();

@@ -48,10 +48,7 @@ final class RaftAdminClient implements AutoCloseable {
     private final IntFunction<RaftGroupId> groupIdOf;
     private final WorkerPool pool = new WorkerPool("metadata-calls", MAX_CONCURRENT_CALLS, MAX_CONCURRENT_CALLS);
 
-    /**
-     * @param callIds the call id counter for all of this client's calls, because Ratis treats a repeated id as a
-     *     retry
-     */
+    /** @param callIds shared by all of this client's calls, because Ratis treats a repeated id as a retry */
     RaftAdminClient(
             RaftClientRpc rpc,
             ClientId clientId,
@@ -65,11 +62,7 @@ final class RaftAdminClient implements AutoCloseable {
         this.groupIdOf = groupIdOf;
     }
 
-    /**
-     * Returns the group's state according to a peer, or null if the peer is not in the group.
-     *
-     * @throws IOException if the peer does not respond within a few seconds
-     */
+    /** Returns a peer's view of the group, or null if it is not in the group. Times out after a few seconds. */
     @Nullable
     GroupInfoReply getGroupInfo(RaftPeerId peer) throws IOException {
         if (!listGroups(peer).contains(groupId.get())) {
@@ -138,9 +131,7 @@ final class RaftAdminClient implements AutoCloseable {
         return new SetConfigurationRequest(clientId, leader, groupId.get(), callIds.incrementAndGet(), args);
     }
 
-    /**
-     * Sends a request with a timeout. Some calls have none of their own, and a frozen peer must not block this node.
-     */
+    /** Sends a request with a timeout, which some calls lack, so that a frozen peer cannot block this node. */
     private RaftClientReply call(RaftClientRequest request) throws IOException {
         try {
             return CompletableFuture.supplyAsync(() -> send(request), pool).get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -172,10 +163,7 @@ final class RaftAdminClient implements AutoCloseable {
         rpc.addRaftPeers(peers);
     }
 
-    /**
-     * Closes the connection to a peer, so that the next call opens a new one. Skips Ratis's wait of several seconds for
-     * pending calls.
-     */
+    /** Closes the connection to a peer without Ratis's wait for pending calls. The next call opens a new one. */
     void closeConnection(RaftPeerId peer, Throwable reason) {
         Interruption.runInterrupted(() -> rpc.handleException(peer, reason, true));
     }

@@ -16,10 +16,7 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 final class RaftFsyncs {
     private RaftFsyncs() {}
 
-    /**
-     * Must run before the log is opened. Ratis treats all entries that it reads as flushed, even those that a kill left
-     * unsynced.
-     */
+    /** Must run before the log is opened. Ratis treats all entries that it reads as flushed, even after a kill. */
     static void fsyncBeforeRecovery(RaftStorageDirectory storage) throws IOException {
         FileTree.fsync(storage.getCurrentDir().toPath());
         FileTree.fsync(storage.getStateMachineDir().toPath());

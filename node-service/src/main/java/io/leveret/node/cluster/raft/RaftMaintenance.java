@@ -26,7 +26,7 @@ final class RaftMaintenance {
     private long lastStepNanos;
     private long snapshotIndex = -1;
 
-    /** @param commandsPerSnapshot commands per snapshot. Ratis counts entries, which may hold hundreds each. */
+    /** @param commandsPerSnapshot needed because Ratis counts entries, which may hold hundreds of commands each */
     RaftMaintenance(LocalRaftServer raft, long commandsPerSnapshot, long now) {
         this.raft = raft;
         this.commandsPerSnapshot = commandsPerSnapshot;

@@ -13,9 +13,6 @@ interface RaftOperations {
     @Nullable
     RaftPeerId leader();
 
-    /**
-     * Sends a command to the Raft leader. The command may still be applied even if the future fails or the reply is
-     * unsuccessful.
-     */
+    /** Sends a command to the Raft leader. It may be applied even if the future or the reply reports a failure. */
     CompletableFuture<RaftClientReply> write(byte[] command, RaftPeerId leader);
 }

@@ -86,7 +86,7 @@ final class RaftProposer {
         this.catchUp = catchUp;
     }
 
-    /** An incomplete proposal. Fields are owned by the worker unless noted otherwise. */
+    /** A proposal that has not completed. Fields are owned by the worker unless noted otherwise. */
     private static final class PendingProposal {
         final ClusterCommand command;
         final String author;
@@ -118,9 +118,7 @@ final class RaftProposer {
         return pending.result;
     }
 
-    /**
-     * Sends the proposals that are due. Returns the nanoseconds until the next step is due, or null if none is pending.
-     */
+    /** Sends the proposals that are due. Returns the nanoseconds until the next step, or null if none is pending. */
     @Nullable
     Long step(long now) {
         if (shouldHoldBack(now)) {
@@ -153,10 +151,7 @@ final class RaftProposer {
         return inFlight.isEmpty() && queued.isEmpty() ? null : RETRY_NANOS;
     }
 
-    /**
-     * Group commit: proposals that arrive while an entry is in flight wait, and share the next entry. A lone proposal
-     * never waits.
-     */
+    /** Group commit: proposals that arrive while an entry is in flight share the next one. Others never wait. */
     private boolean shouldHoldBack(long now) {
         return holdUntil - now > 0 && lastSent.stream().anyMatch(proposal -> !proposal.result.isDone());
     }

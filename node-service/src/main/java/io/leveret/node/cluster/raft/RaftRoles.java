@@ -5,11 +5,7 @@ import java.util.List;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The roles in the Raft group, as seen by one node.
- *
- * @param learners nodes that receive the log but do not vote yet; visible only to the Raft leader and to themselves
- */
+/** One node's view of the Raft roles. Learners are visible only to the Raft leader and to themselves. */
 public record RaftRoles(@Nullable NodeName leader, List<NodeName> voters, List<NodeName> learners) {
     /** The roles as seen by a node whose store is closed or has no log yet. */
     public static final RaftRoles UNKNOWN = new RaftRoles(null, List.of(), List.of());

@@ -35,8 +35,7 @@ final class RaftTuning {
         // The default is a temporary directory.
         RaftServerConfigKeys.setStorageDir(props, List.of(settings.dir().toFile()));
         RaftServerConfigKeys.setStorageFreeSpaceMin(props, SizeInBytes.valueOf(0));
-        // After a long freeze the process must continue. By default Ratis would close its group and leave the node
-        // without metadata.
+        // By default, Ratis closes its group after a long freeze, which leaves the node without metadata.
         RaftServerConfigKeys.setCloseThreshold(props, TimeDuration.valueOf(CLOSE_THRESHOLD_HOURS, TimeUnit.HOURS));
         GrpcConfigKeys.Server.setHost(props, settings.listenAddress());
         GrpcConfigKeys.Server.setPort(props, settings.localVoter().port());
@@ -68,8 +67,7 @@ final class RaftTuning {
         RaftClientConfigKeys.Rpc.setRequestTimeout(props, seconds(REQUEST_TIMEOUT_SECONDS));
         // Call ids are never reused. By default an idle node would retain the replies from its last busy minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(props, seconds(REQUEST_TIMEOUT_SECONDS));
-        // By default the leader waits a millisecond between two entries, and 5 s before it retries an unreachable
-        // follower.
+        // By default the leader waits 1 ms between entries, and 5 s before it retries an unreachable follower.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(props, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(props, "1ms,10, 250ms,1000000000");
         // This allows a cluster of two to replace a node that lost its disk.
@@ -88,8 +86,7 @@ final class RaftTuning {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(props, SizeInBytes.valueOf(SNAPSHOT_CHUNK_BYTES));
         // By default a follower chains its appends, and after one failure all later ones fail until it restarts.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(props, false);
-        // This would add a log entry per commit without a benefit: a starting node waits for the leader's commit index
-        // anyway.
+        // This would add an entry per commit for nothing: a starting node waits for the leader's commit index.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(props, false);
         // A long-absent node must not prevent the others from truncating their logs. It gets a snapshot later.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(props, true);

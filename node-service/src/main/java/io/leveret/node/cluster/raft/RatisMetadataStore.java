@@ -130,10 +130,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
                 raft, reads, new MajorityState(settings.pauseAfter(), clock.nanoTime()), this::onCaughtUp);
     }
 
-    /**
-     * Joins the Raft group. The stage completes when this node has caught up with a majority, which may require other
-     * nodes to start first.
-     */
+    /** Joins the Raft group. Completes once caught up with a majority, which may need other nodes to start first. */
     public CompletionStage<@Nullable Void> start() throws IOException {
         raft.start();
         worker = Worker.start("metadata", this::step, faultHandler);
@@ -222,10 +219,8 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /**
-     * Suspends or resumes this node, for example because its disk hangs. A suspended node gives up the Raft leadership
-     * and behaves as if it had no majority. May be called from any thread.
-     *
-     * @param suspended false to resume: the node catches up with the majority and rejoins it
+     * Suspends this node, for example because its disk hangs, or lets it catch up and rejoin. A suspended node gives up
+     * the Raft leadership and behaves as if it had no majority. May be called from any thread.
      */
     public void suspend(boolean suspended) {
         majority.setSuspended(suspended);
@@ -252,10 +247,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return false;
     }
 
-    /**
-     * Raises the cluster generation after a forced boot. This must happen first, or ids that the lost metadata had
-     * assigned could be reused.
-     */
+    /** Raises the cluster generation after a forced boot. Must come first, or lost ids could be reused. */
     private void raiseGeneration() {
         int generation = formation.generation();
         if (cluster().generation() >= generation) {
@@ -371,10 +363,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return commits.lastApplied();
     }
 
-    /**
-     * Returns the last entry that changed the definitions. It is updated before the change becomes visible. May be
-     * called from any thread.
-     */
+    /** Returns the last entry that changed the definitions. Updated before the change is visible. Thread-safe. */
     public LogPosition definitionsVersion() {
         return definitionsVersion;
     }
@@ -384,10 +373,7 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
         return started.isDone() && !started.isCompletedExceptionally();
     }
 
-    /**
-     * Completes when this node has applied an entry that another node has already applied. Fails without a majority.
-     * May be called from any thread.
-     */
+    /** Completes when this node has applied an entry that another node has. Fails without a majority. Thread-safe. */
     public CompletionStage<?> whenApplied(LogPosition position) {
         return commits.whenApplied(position, clock.nanoTime());
     }

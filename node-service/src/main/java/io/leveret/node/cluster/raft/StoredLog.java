@@ -77,7 +77,6 @@ final class StoredLog {
         }
     }
 
-    /** Visits the entries of one log segment. */
     static void forEach(LogSegmentPath segment, Consumer<LogEntryProto> visitor) throws IOException {
         try {
             LogSegment.readSegmentFile(
@@ -114,7 +113,6 @@ final class StoredLog {
         }
     }
 
-    /** Returns the newest snapshot file, or null. */
     static @Nullable Path latestSnapshot(Path groupDir) throws IOException {
         return list(groupDir.resolve("sm")).stream()
                 .filter(path -> index(path) >= 0)

@@ -9,15 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata stored in a data directory, which may be older than the cluster's.
- *
- * @param queues the queue definitions by incarnation, including some deleted ones. The journal identifies queues only
- *     by incarnation.
+ * The metadata stored in a data directory, which may be older than the cluster's. The queue definitions include some
+ * deleted ones, and are keyed by incarnation because the journal identifies queues only by that.
  */
 public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queues) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredMetadata.class);
 
-    /** Represents a directory without metadata. */
     public static final StoredMetadata NONE = of(ClusterImage.EMPTY);
 
     public static StoredMetadata of(ClusterImage image) {
@@ -48,10 +45,7 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         }
     }
 
-    /**
-     * Like {@link #read}, but adds the queues of the oldest snapshot, because a node that has left its cluster has
-     * deleted its queue definitions.
-     */
+    /** Like {@link #read}, plus the oldest snapshot's queues, which a node deletes when it leaves its cluster. */
     public static StoredMetadata readIncludingDeleted(MetadataSettings settings) throws IOException {
         return read(settings).plus(of(StoredLog.readOldestImage(settings.logDirectory())));
     }

@@ -43,9 +43,7 @@ final class TermCheck {
 
     /**
      * Completes when a majority has reported a term no higher than {@code term}, and fails when that has become
-     * impossible.
-     *
-     * @param participants the nodes that take part in the read itself, and therefore need not be queried
+     * impossible. The participants take part in the read itself, and need not be queried.
      */
     CompletableFuture<@Nullable Void> verify(
             long term, Collection<RaftPeerId> voters, Collection<RaftPeerId> participants, long now) {

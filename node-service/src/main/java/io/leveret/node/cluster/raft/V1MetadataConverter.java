@@ -46,8 +46,7 @@ public final class V1MetadataConverter {
         if (snapshot != null) {
             return SnapshotCodec.isV1(Files.readAllBytes(snapshot));
         }
-        // Entries have the same version in both formats. Since format 2, however, a node proposes PutAddress before
-        // NodeUp.
+        // Both formats have the same entry version, but since format 2 a node proposes PutAddress before NodeUp.
         List<ClusterCommand> commands = new ArrayList<>();
         try {
             StoredLog.forEachWithCommands(

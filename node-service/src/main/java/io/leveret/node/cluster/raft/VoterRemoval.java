@@ -52,10 +52,8 @@ public final class VoterRemoval {
     }
 
     /**
-     * Declares that this node has started only to leave the cluster, so being removed is not an error.
-     *
-     * @return a stage that completes when this node is no longer a voter, and fails if another node was force-booted
-     *     without it
+     * Declares that this node has started only to leave the cluster, so being removed is not an error. Completes when
+     * this node is no longer a voter, and fails if another node was force-booted without it.
      */
     public CompletionStage<@Nullable Void> expectRemoval() {
         isRemovalExpected = true;

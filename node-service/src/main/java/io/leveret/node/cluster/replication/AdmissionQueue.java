@@ -72,11 +72,7 @@ final class AdmissionQueue {
     private long markedAtNanos;
     private boolean isShedding;
 
-    /**
-     * @param leader receives the admitted messages
-     * @param isThrottled returns true while publishes must be held back; {@link #endOfBatch} must be called when the
-     *     result changes
-     */
+    /** Publishes are held back while {@code isThrottled} is true. Call {@link #endOfBatch} when that changes. */
     AdmissionQueue(
             ReplicaComponents replica,
             LeaderCore core,
@@ -311,7 +307,7 @@ final class AdmissionQueue {
                 && publish.message().publishId() != null;
     }
 
-    /** Returns whether the leader must reject the publish that it is currently being passed. */
+    /** Whether the publish that is being passed to the leader has expired, and must be rejected. */
     boolean isShedding() {
         return isShedding;
     }

@@ -55,11 +55,7 @@ final class AssignedReplicas {
         this.loops = loops;
     }
 
-    /**
-     * Opens all replicas of this node, and deletes recovered ones that the metadata has removed in the meantime.
-     *
-     * @param recoveredState the recovered replicas by generation
-     */
+    /** Opens this node's replicas, and deletes recovered ones (by generation) that the metadata has removed. */
     void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
         recovered.putAll(recoveredState);
         reload(image);
@@ -69,7 +65,6 @@ final class AssignedReplicas {
         recovered.clear();
     }
 
-    /** Applies a metadata change. */
     void apply(ClusterDelta delta, ClusterImage image) {
         // Roles come first, so that a new leader never serves clients in a vhost that has become passive.
         if (delta.isReload() || delta.definitions().hasParameters()) {

@@ -35,10 +35,9 @@ final class BodyEvictor {
     }
 
     /**
-     * Evicts bodies if the replica is over budget. Called at the end of each batch.
-     *
-     * @return whether transient messages arrive faster than they are paged out. Their confirms must then be delayed,
-     *     because nothing else throttles their publishers. Another batch is scheduled in that case.
+     * Evicts bodies at the end of a batch if the replica is over budget. Returns true, and schedules another batch, if
+     * transient messages arrive faster than they are paged out. Their confirms must then be delayed, because nothing
+     * else throttles their publishers.
      */
     boolean evict(boolean isMirror) {
         bodies.setDurableMirror(isMirror && replica.state().isDurable());

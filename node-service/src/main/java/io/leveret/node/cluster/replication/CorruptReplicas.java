@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
  * The local replicas that were found to be missing records at startup.
  *
  * @param reasons a description of each replica's corruption, by generation
- * @param affectsAllReplicas whether some lost records could not be attributed to a replica, so that any local replica
- *     may be affected
+ * @param affectsAllReplicas whether some lost records could not be attributed to a specific replica
  */
 record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
 
@@ -35,7 +34,7 @@ record CorruptReplicas(Map<Long, String> reasons, boolean affectsAllReplicas) {
                 .toList();
     }
 
-    /** Only durable queues are of interest, because nothing in the others survives a restart. */
+    /** Only durable queues matter, because nothing in the others survives a restart. */
     private static boolean isDurable(ClusterImage image, QueuePlacement placement) {
         QueueDefinition definition = image.definitions().queue(placement.queue());
         return definition != null && definition.isDurable();

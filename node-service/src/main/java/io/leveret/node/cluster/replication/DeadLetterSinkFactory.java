@@ -12,9 +12,6 @@ public interface DeadLetterSinkFactory {
     DeadLetterSinkFactory DISCARDING =
             (queue, source, executor) -> (id, message, reason, onCommitted) -> executor.execute(onCommitted);
 
-    /**
-     * @param source the queue's incarnation and the leader's epoch
-     * @param executor the queue's executor, on which the sink is called and runs its commit callbacks
-     */
+    /** Creates a sink, which is called on the queue's executor and runs its commit callbacks there. */
     DeadLetterSink create(QueueName queue, DeadLetterSource source, SerialExecutor executor);
 }

@@ -26,7 +26,6 @@ final class DepartedNodeDisconnector implements MetadataListener, PeerListener {
         this.transport = transport;
     }
 
-    /** Registers a new instance with the metadata store and the transport. */
     static void register(MetadataStore store, PeerTransport transport) {
         DepartedNodeDisconnector disconnector = new DepartedNodeDisconnector(store, transport);
         store.addListener(disconnector);

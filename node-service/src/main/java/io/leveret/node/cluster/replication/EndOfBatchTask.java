@@ -2,10 +2,7 @@ package io.leveret.node.cluster.replication;
 
 import io.leveret.node.runtime.SerialExecutor;
 
-/**
- * Runs a task once at the end of the executor's batch, however often it is scheduled during the batch. Owned by the
- * executor.
- */
+/** Runs a task once at the end of the executor's batch, however often it is scheduled. Owned by the executor. */
 final class EndOfBatchTask {
     private final SerialExecutor executor;
     private final Runnable task;

@@ -16,10 +16,8 @@ final class FailureHistory {
     private static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /**
-     * The most recent failure of a replica.
-     *
-     * @param count the number of consecutive failures, each within an hour of the previous one
-     * @param reason a description for clients and operators
+     * A replica's latest failure, with a reason for clients and operators. The count is the number of consecutive
+     * failures, each within an hour of the previous one.
      */
     record Failure(int count, String reason, long failedAtNanos, long backoffNanos) {
         boolean isBackoffElapsed(long nowNanos) {
@@ -34,7 +32,6 @@ final class FailureHistory {
         this.initialBackoffNanos = initialBackoffNanos;
     }
 
-    /** Records a failure of the replica of the given queue. */
     Failure recordFailure(long incarnation, String reason, long nowNanos) {
         lastFailures.values().removeIf(failure -> nowNanos - failure.failedAtNanos >= RETENTION_NANOS);
         Failure previous = lastFailures.get(incarnation);

@@ -15,7 +15,6 @@ final class LastCommitTracker {
         idleAtNanos = nowNanos;
     }
 
-    /** @param hasUncommitted whether there are uncommitted events */
     void sample(long nowNanos, MessageId committed, boolean hasUncommitted) {
         if (!committed.equals(lastCommitted)) {
             lastCommitted = committed;

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives the {@link LeaderCore} and the {@link QueueLeader} of one leadership, and decides when they accept publishes
- * and deliver messages. This depends on the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a
- * majority. Deterministic; owned by the queue's executor.
+ * Drives the {@link LeaderCore} and {@link QueueLeader} of one leadership. Decides when they accept publishes and
+ * deliver, from the {@link QueueMode}, any {@link PlannedMove}, and whether the node has a majority. Deterministic;
+ * owned by the queue's executor.
  */
 public final class LeaderDriver {
     private final LeaderCore core;
@@ -31,10 +31,7 @@ public final class LeaderDriver {
     private QueueMode mode;
     private boolean isPaused;
 
-    /**
-     * @param isDeliveryStopped whether the node is stopping and has recorded the delivered ids;
-     *     {@link #updateServingState} must be called when it becomes true
-     */
+    /** @param isDeliveryStopped true once shutdown records the delivered ids; then call {@link #updateServingState} */
     public LeaderDriver(
             LeaderCore core,
             QueueLeader queue,

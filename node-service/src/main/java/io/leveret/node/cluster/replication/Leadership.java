@@ -418,10 +418,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         return deleter.isDeleting() || autoDelete.isDecisionPending();
     }
 
-    /**
-     * Closes a consumer whose link has closed. If its node is alive, the consumer will reconnect shortly, so an
-     * auto-delete queue waits for it.
-     */
+    /** Closes a consumer whose link has closed. An auto-delete queue waits, as the consumer may reconnect shortly. */
     public void closeLostConsumer(LeaderSubscription consumer) {
         autoDelete.onConsumerLost();
         isConsumerLost = true;

@@ -152,10 +152,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         return isLeading;
     }
 
-    /**
-     * Returns whether the first placement has arrived. Until then, messages from other replicas would be ignored. May
-     * be called from any thread.
-     */
+    /** Returns whether a placement has arrived, before which other replicas' messages are ignored. Thread-safe. */
     boolean hasPlacement() {
         return hasPlacement;
     }
@@ -245,11 +242,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /**
-     * Closes this replica and drops its journal stream.
-     *
-     * @param isDeleted whether the queue itself was deleted, in which case its consumers are cancelled
-     */
+    /** Closes this replica and drops its journal stream. If the queue was deleted, also cancels its consumers. */
     void close(boolean isDeleted) {
         components.executor().assertInExecutor();
         if (isClosed) {
@@ -493,7 +486,7 @@ public final class LocalReplica implements ReplicaLoop.Listener {
         }
     }
 
-    /** The journal has copied records of this replica. See {@link io.leveret.node.journal.ReclaimHandler#moved}. */
+    /** Called when the journal has moved records. See {@link io.leveret.node.journal.ReclaimHandler#onRecordsMoved}. */
     void onRecordsMoved(long[] oldPositions, long[] newPositions, Runnable onDone) {
         if (rebuild.isRecovering()) {
             onDone.run();
@@ -550,8 +543,8 @@ public final class LocalReplica implements ReplicaLoop.Listener {
     }
 
     /**
-     * Returns the reason why the queue is unavailable, or null. That is the case if this node leads it, the replica has
-     * failed, and no other replica is in sync. May be called from any thread.
+     * Returns why the queue is unavailable, or null. It is unavailable if this node leads it, the replica has failed,
+     * and no other replica is in sync. May be called from any thread.
      */
     public @Nullable String unavailableReason() {
         return rebuild.unavailableReason();

@@ -142,10 +142,7 @@ public final class LocalReplicas {
                 recovered.corruptReplicas().reasons().size());
     }
 
-    /**
-     * Runs {@link StartupReplicaReport#applyRetention} on the calling thread. Must be called after the metadata has
-     * caught up and before {@link #start}.
-     */
+    /** Runs {@link StartupReplicaReport#applyRetention}. Call after metadata catch-up and before {@link #start}. */
     public void applyRetention(StoredMetadata metadata, boolean isReturning, SetAsideStore setAside)
             throws IOException {
         startupReport = StartupReplicaReport.applyRetention(
@@ -284,7 +281,7 @@ public final class LocalReplicas {
         context.lossTracker.recordStartupLosses(corrupt.descriptions(image, store.localNode()));
         assigned.open(recovered.states(), image);
         nodeUpProposer.setReport(StartupReplicaReport.EMPTY);
-        // The first reclaim rewrites the manifest. Any earlier, and a restart would miss corruption in the old one.
+        // The first reclaim rewrites the manifest. If it ran earlier, a restart would miss the old one's corruption.
         context.journal.setReclaimHandler(new ReplicaReclaimHandler(replicas, executor));
         if (servingFuture.complete(null)) {
             LOG.info(
@@ -352,10 +349,7 @@ public final class LocalReplicas {
                 .whenComplete((outcome, failure) -> departed.complete(null));
     }
 
-    /**
-     * Requests a planned move from the leader of the step's epoch. Repeated or late requests are harmless. May be
-     * called from any thread.
-     */
+    /** Asks the leader of the step's epoch to hand over. Repeated or late requests are harmless. Thread-safe. */
     public void requestMove(ClusterCommand.Move.Step step) {
         moveRequests.requestMove(step);
     }
@@ -379,10 +373,7 @@ public final class LocalReplicas {
                 : CompletableFuture.supplyAsync(() -> replica.runOnLeader(action), replica.executor());
     }
 
-    /**
-     * Traces the next message of a queue until it is confirmed. Fails with {@link QueueUnavailableException} if this
-     * node does not lead the queue.
-     */
+    /** Traces a queue's next message until its confirm. Fails with {@link QueueUnavailableException} on non-leaders. */
     public CompletionStage<MessageTrace> traceNext(QueueName name) {
         QueuePlacement placement = store.cluster().placement(name);
         LocalReplica replica = find(name);
@@ -408,10 +399,7 @@ public final class LocalReplicas {
                 : CompletableFuture.supplyAsync(replica::status, replica.executor());
     }
 
-    /**
-     * Collects the statistics of all local replicas, each in its own task. Replicas whose task fails are omitted. May
-     * be called from any thread.
-     */
+    /** Collects each local replica's statistics in a separate task, omitting those whose task fails. Thread-safe. */
     public CompletionStage<List<ReplicaStatistics>> collectStatistics() {
         List<CompletableFuture<ReplicaStatistics>> futures = new ArrayList<>();
         for (LocalReplica replica : replicas.all()) {

@@ -17,9 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one queue's events to its mirrors. Each event is encoded once for the journal and all mirrors. The events of a
- * batch are sent to each mirror in one frame, or in several if they do not fit. Each frame also carries the commit
- * point. Owned by the queue's executor.
+ * Sends one queue's events to its mirrors, encoding each once for the journal and all mirrors. A batch goes out in as
+ * few frames as possible, each of which also carries the commit point. Owned by the queue's executor.
  */
 final class MirrorStreams {
     /** Maximum frame size, which matches one socket write. A single event may exceed it. */

@@ -33,10 +33,7 @@ final class Mirroring implements ReplicaOutput {
     private long ackedRecords;
     private long unackedBytes;
 
-    /**
-     * @param boot the boot number of this node's process
-     * @param lastHelloNumber the number of the last Hello that this replica sent in this boot, or 0
-     */
+    /** @param lastHelloNumber the number of the last Hello that this replica sent in this boot, or 0 */
     Mirroring(ReplicaComponents replica, long boot, long lastHelloNumber) {
         this.replica = replica;
         this.core = new MirrorCore(
@@ -65,14 +62,12 @@ final class Mirroring implements ReplicaOutput {
         }
     }
 
-    /** Handles a message from another replica. */
     void onMessage(int node, ReplicaMessage message) {
         if (message instanceof ReplicaMessage.ToMirror toMirror) {
             onLeaderMessage(node, toMirror);
         }
     }
 
-    /** Called when the link to a node closes. */
     void onDisconnected(int node) {
 
         core.onDisconnected(node);

@@ -10,10 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Proposes NodeUp for this node, and retries until it has been applied locally. Owned by one executor. Bound: one
- * proposal at a time.
- */
+/** Proposes this node's NodeUp, with one proposal in flight, until it is applied locally. Owned by one executor. */
 final class NodeUpProposer {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUpProposer.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

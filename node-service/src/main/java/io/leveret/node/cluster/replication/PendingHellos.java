@@ -8,9 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers Hellos from mirrors whose metadata is newer than this replica's, because it is about to become the leader or
- * they were just added. A dropped Hello would not be retried until the next tick. Owned by the queue's executor. Bound:
- * one per peer.
+ * Buffers Hellos from mirrors whose metadata is newer, because this replica is about to lead or they were just added. A
+ * dropped Hello would only be resent on the next tick. Owned by the queue's executor. Bound: one per peer.
  */
 final class PendingHellos {
     private final Map<Integer, ReplicaMessage.Hello> hellos = new HashMap<>();

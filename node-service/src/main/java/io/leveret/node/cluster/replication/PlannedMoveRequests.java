@@ -15,9 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends and handles requests for a local or remote leader to hand over its leadership. A request contains the
- * incarnation, the epoch and the name of the next leader. The response is an empty acknowledgement; the outcome shows
- * up later in the metadata.
+ * Sends and handles requests for a local or remote leader to hand over. A request holds the incarnation, the epoch and
+ * the next leader's name. The response is empty; the outcome shows up later in the metadata.
  */
 final class PlannedMoveRequests {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);

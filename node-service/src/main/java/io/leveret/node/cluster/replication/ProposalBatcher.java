@@ -20,10 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the metadata changes that local replicas need. Steps of the same kind that are added together are batched
- * into one command. A step that gets no response is retried as long as the applied metadata shows that it is still
- * needed. Commands carry their preconditions, so retries are safe. Owned by one executor. Bound: one step per replica
- * and kind.
+ * Proposes the metadata changes that local replicas need, batching concurrent steps of one kind into one command. A
+ * step that gets no response is retried while the applied metadata shows that it is still needed. Retries are safe,
+ * because commands carry their preconditions. Owned by one executor. Bound: one step per replica and kind.
  */
 final class ProposalBatcher {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalBatcher.class);

@@ -47,7 +47,7 @@ public final class QueueCopyDispatcher {
     private final PeerRequests peerRequests;
     private final Executor checksumExecutor;
 
-    /** @param checksumExecutor the executor that computes checksums, so that they do not block an event loop */
+    /** @param checksumExecutor computes checksums, so that they do not block an event loop */
     public QueueCopyDispatcher(
             NodeName self,
             LocalReplicas replicas,
@@ -60,10 +60,7 @@ public final class QueueCopyDispatcher {
         this.peerRequests = PeerRequests.register(transport, PeerServiceId.COPIES, executor, this::handleRequest);
     }
 
-    /**
-     * @param includeMessages whether pull responses may contain messages
-     * @return one response per request; the stage never fails
-     */
+    /** Returns one response per request, and never fails. Pulls return messages only if {@code includeMessages}. */
     public CompletableFuture<List<QueueCopyResponse>> dispatch(
             ClusterImage image, VhostName vhost, List<QueueCopyRequest.Addressed> requests, boolean includeMessages) {
         QueueCopyResponse[] responses = new QueueCopyResponse[requests.size()];

@@ -35,8 +35,7 @@ public record QueuePage(
      * A reader's position in the queue.
      *
      * @param epoch the epoch from which all pages must be read
-     * @param until the last event when the first page was read, so that the read terminates even if publishers keep
-     *     going
+     * @param until the last event when the first page was read, so that the read ends even if publishing continues
      */
     public record Cursor(long incarnation, long epoch, MessageId after, MessageId until) {
         /** Returns a cursor at the start of the queue. */
@@ -46,10 +45,7 @@ public record QueuePage(
         }
     }
 
-    /**
-     * Reads the next page. Fails with {@link QueueUnavailableException} unless the replica leads the cursor's epoch.
-     * May be called from any thread.
-     */
+    /** Reads a page. Fails with {@link QueueUnavailableException} unless the replica leads the epoch. Thread-safe. */
     public static CompletionStage<QueuePage> read(@Nullable LocalReplica replica, Cursor cursor) {
         return replica == null
                 ? CompletableFuture.failedFuture(leaderChanged())

@@ -10,8 +10,8 @@ public final class QueueRestore {
     private QueueRestore() {}
 
     /**
-     * Completes when the messages are durable. Fails with {@link QueueUnavailableException} if the replica does not
-     * lead this epoch throughout, in which case the page should be resent.
+     * Completes when the messages are durable. A {@link QueueUnavailableException} means that the replica did not lead
+     * this epoch throughout, and that the page should be resent.
      */
     public static CompletionStage<RestorePage.Progress> put(
             @Nullable LocalReplica replica, long epoch, RestorePage page) {

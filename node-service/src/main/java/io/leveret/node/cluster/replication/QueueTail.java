@@ -34,9 +34,7 @@ public final class QueueTail {
 
     public record Entry(Arrival message, State state) {}
 
-    /**
-     * Fails with {@link QueueUnavailableException} unless the replica leads this epoch. May be called from any thread.
-     */
+    /** Fails with {@link QueueUnavailableException} unless the replica leads this epoch. Thread-safe. */
     public static CompletionStage<List<Entry>> read(@Nullable LocalReplica replica, long epoch) {
         return replica == null
                 ? CompletableFuture.failedFuture(notLeader())

@@ -6,10 +6,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * Counts the messages recovered from the journal at startup, and how many of them were later sent to a leader in a
- * merge. Thread-safe. Bound: one entry per recovered replica.
- */
+/** Counts the messages of each replica recovered at startup, and those later sent in a merge. Thread-safe. */
 public final class RecoveredMessageCounts {
     private final Map<Long, Long> recoveredCounts = new ConcurrentHashMap<>();
     private final Map<Long, Long> mergedCounts = new ConcurrentHashMap<>();

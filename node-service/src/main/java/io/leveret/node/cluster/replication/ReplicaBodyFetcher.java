@@ -21,9 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches messages from other replicas when they can no longer be read from the local disk. A request contains the
- * queue's incarnation and the message id. The response is the message encoded as a backfill record, or is empty if the
- * replica does not have it.
+ * Fetches messages from other replicas when the local copy is unreadable. A request holds the incarnation and the
+ * message id. The response is the message as a backfill record, or empty if the replica does not have it.
  */
 final class ReplicaBodyFetcher {
     private static final long REQUEST_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -37,10 +36,8 @@ final class ReplicaBodyFetcher {
     }
 
     /**
-     * The result of a fetch.
-     *
      * @param copy the message, or null if no node returned it
-     * @param isDefinitive if there is no message: whether every queried node responded that it does not have it
+     * @param isDefinitive if there is no message, whether every queried node responded that it does not have it
      */
     record FetchResult(@Nullable MessageCopy copy, boolean isDefinitive) {}
 

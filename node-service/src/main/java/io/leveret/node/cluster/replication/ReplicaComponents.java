@@ -47,7 +47,7 @@ record ReplicaComponents(
                 endOfBatchTask);
     }
 
-    /** Like {@link ReplicaDisk#readCopies}, but waits for {@link DeliveryMemory}, and holds it until the stage has completed. */
+    /** Like {@link ReplicaDisk#readCopies}, but reserves {@link DeliveryMemory} until the stage has completed. */
     CompletionStage<List<MessageCopy>> readWithReservation(List<LiveMessage> messages) {
         CompletableFuture<List<MessageCopy>> result = new CompletableFuture<>();
         Runnable read = () -> disk.readCopies(

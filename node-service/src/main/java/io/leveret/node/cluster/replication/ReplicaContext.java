@@ -43,7 +43,6 @@ final class ReplicaContext {
     final @Nullable MirrorEviction eviction;
 
     private final PeerTransport transport;
-    /** Updated when the metadata changes. */
     private volatile NodeNumbers nodeNumbers;
 
     private volatile boolean isPaused;
@@ -97,7 +96,6 @@ final class ReplicaContext {
         nodeNumbers = newNumbers;
     }
 
-    /** Returns the number of this node. */
     int localNodeNumber() {
         return nodeNumbers.number(store.localNode());
     }

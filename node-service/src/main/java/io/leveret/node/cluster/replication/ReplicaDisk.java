@@ -68,11 +68,7 @@ final class ReplicaDisk implements BodyReader {
     /** The record that is currently encoded in the writer. */
     private @Nullable ReplicaRecord encodedRecord;
 
-    /**
-     * @param stream the replica's generation
-     * @param incarnation the queue's incarnation
-     * @param onCorruptMessage called on the queue's executor for each message that can no longer be read
-     */
+    /** @param onCorruptMessage called on the queue's executor for each message that can no longer be read */
     ReplicaDisk(
             Journal journal,
             ReplicaLoop loop,
@@ -347,8 +343,7 @@ final class ReplicaDisk implements BodyReader {
                     return retained;
                 },
                 sink -> {
-                    // A non-durable queue needs no checkpoint: its stream has only paged messages, which recovery
-                    // ignores.
+                    // A non-durable stream needs no checkpoint: it has only paged messages, which recovery ignores.
                     if (isDurable) {
                         sink.accept(ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
                         checkpoint.write(sink);

@@ -13,9 +13,9 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the link that a replica uses for each of its peers, and sends messages over it. Links open and close on their
- * own executors, so the replica may be notified of a new link before the old one is reported as closed. This class
- * ensures that the old link's session ends before the new link's session starts. Owned by the queue's executor.
+ * Tracks the link that a replica uses for each peer, and sends messages over it. Links open and close on their own
+ * executors, so a new link may be reported before the old one's close. This class ends the old link's session before
+ * the new one starts. Owned by the queue's executor.
  */
 final class ReplicaLinks {
     private final SerialExecutor executor;
@@ -85,11 +85,7 @@ final class ReplicaLinks {
         }
     }
 
-    /**
-     * Sends a message that is already encoded, or drops it if there is no link.
-     *
-     * @param sharedBody the last part of the message if other queues send the same array, otherwise null
-     */
+    /** Sends an encoded message if there is a link. {@code sharedBody} is its last part, if shared between queues. */
     void send(int node, TrafficClass traffic, byte @Nullable [] sharedBody, ByteBuffer... parts) {
         @Nullable PeerLink link = links.get(node);
         if (link != null) {

@@ -23,7 +23,6 @@ final class ReplicaLoop {
         boolean tick(long nowNanos);
     }
 
-    /** See {@link #shortDelay}. */
     private static final Duration SHORT_DELAY = Duration.ofMillis(5);
 
     /** Idle replicas get only every nth tick, for housekeeping. Otherwise 10,000 of them would use 10% of a core. */
@@ -49,7 +48,6 @@ final class ReplicaLoop {
 
     private volatile boolean hasWaiters;
 
-    /** @param lagCheckInterval the interval at which leaders check their mirrors for lag */
     ReplicaLoop(SerialExecutor executor, Journal journal, Duration lagCheckInterval) {
         this.lagCheckTimer = new CoalescingTimer(executor, lagCheckInterval);
         this.executor = executor;
@@ -80,10 +78,7 @@ final class ReplicaLoop {
         delayedCommit.schedule();
     }
 
-    /**
-     * Returns the timer for work that no client waits for. Under load, such work piggybacks on the next publish, which
-     * saves frames and fsyncs.
-     */
+    /** Returns the timer for work that no client awaits, which can share the frame and fsync of the next publish. */
     CoalescingTimer shortDelay() {
         return shortDelay;
     }

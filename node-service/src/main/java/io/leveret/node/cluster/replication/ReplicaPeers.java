@@ -16,7 +16,7 @@ final class ReplicaPeers {
         this.context = context;
     }
 
-    /** Updates the placement. Returns false if the given one is older than the current one. */
+    /** Updates the placement, or returns false if the given one is older. */
     boolean update(ReplicaSet newPlacement) {
         if (placement != null && placement.version() > newPlacement.version()) {
             return false;

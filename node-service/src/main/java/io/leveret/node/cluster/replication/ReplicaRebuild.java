@@ -35,7 +35,7 @@ final class ReplicaRebuild {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRebuild.class);
     private static final long REQUEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RECOVERY_RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** How often a queue without another replica is returned to service. After that, the node must be restarted. */
+    /** Maximum number of recoveries of a queue without another replica. After that, the node must be restarted. */
     private static final int MAX_RECOVERIES = 5;
 
     private final QueueName name;
@@ -176,10 +176,8 @@ final class ReplicaRebuild {
     }
 
     /**
-     * Recovers the state from the journal, because the failed task may have left the in-memory state inconsistent. A
-     * non-durable queue comes back empty.
-     *
-     * @param callback receives the state on the executor
+     * Recovers the state from the journal, because the failed task may have left it inconsistent in memory, and passes
+     * it to the callback on the executor. A non-durable queue comes back empty.
      */
     void recoverState(SerialExecutor executor, boolean isDurable, Consumer<ReplicaState> callback) {
         JournalRecovery recovery = new JournalRecovery();
@@ -203,10 +201,7 @@ final class ReplicaRebuild {
 
     // ---- for clients and operators
 
-    /**
-     * Returns the reason why the queue is unavailable, if this node leads it and no in-sync replica can take over.
-     * Otherwise returns null. May be called from any thread.
-     */
+    /** Returns why the queue is unavailable if this node leads it and no mirror can take over, or null. Thread-safe. */
     @Nullable
     String unavailableReason() {
         return unavailableReason;

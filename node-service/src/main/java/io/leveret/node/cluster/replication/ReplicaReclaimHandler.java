@@ -5,10 +5,8 @@ import io.leveret.node.journal.ReclaimRequest;
 import io.leveret.node.runtime.SerialExecutor;
 
 /**
- * Routes the journal's reclaim requests to the replica that owns the stream.
- *
- * @param executor the executor that opens and closes replicas, so that a lookup on it cannot miss a replica that is
- *     being opened
+ * Routes the journal's reclaim requests to the replica that owns the stream. Lookups run on the executor that opens and
+ * closes replicas, so that they cannot miss a replica that is being opened.
  */
 record ReplicaReclaimHandler(ReplicaRegistry replicas, SerialExecutor executor) implements ReclaimHandler {
     @Override

@@ -3,13 +3,7 @@ package io.leveret.node.cluster.replication;
 import io.leveret.node.broker.queue.QueueStatistics;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A snapshot of one local replica's statistics, taken on its executor.
- *
- * @param messageCount the number of messages in the replica
- * @param statistics null unless the replica is the leader
- * @param status null unless the replica is the leader
- */
+/** A snapshot of a local replica, taken on its executor. Only a leader has {@code statistics} and {@code status}. */
 public record ReplicaStatistics(
         long incarnation,
         long messageCount,

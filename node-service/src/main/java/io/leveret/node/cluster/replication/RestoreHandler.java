@@ -12,11 +12,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes restored messages into a locally led queue. A backup may exceed the queue's length limits, because unacked
- * messages do not count towards them. The limits are therefore suspended until the next publish, or until they are
- * changed.
- *
- * <p>Owned by the queue's executor. Bound: one entry per page that is not on disk yet.
+ * Writes restored messages into a locally led queue. A backup may exceed the length limits, which ignore unacked
+ * messages, so the limits are suspended until the next publish or until they change. Owned by the queue's executor.
+ * Bound: one entry per page that is not on disk yet.
  */
 final class RestoreHandler {
     private record PendingPage(MessageId lastEvent, Progress progress, CompletableFuture<Progress> future) {}
@@ -38,7 +36,6 @@ final class RestoreHandler {
         setLimitsSuspended(RestorePublishIds.endsWithRestore(core.state()));
     }
 
-    /** Applies new settings to the queue. */
     void configure(QueueSettings updated) {
         limitsSuspended &=
                 updated.maxLength() == settings.maxLength() && updated.maxLengthBytes() == settings.maxLengthBytes();

@@ -5,9 +5,8 @@ import io.leveret.node.cluster.replication.core.RestorePublishIds;
 import java.util.List;
 
 /**
- * A page of messages to append to a queue, ignoring its length limits. The queue accepts each sequence number of a
- * restore once and in order, so a page may be resent, even after a restart or to the next leader. An empty page only
- * queries the progress.
+ * A page of messages to append to a queue, ignoring its length limits. Each sequence number is accepted once and in
+ * order, so a page may be resent, even after a restart or to a new leader. An empty page only queries the progress.
  *
  * @param restoreId the unique id of the restore, which all its pages share
  * @param firstNumber the sequence number of the first message, starting at 1

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The report on its replicas that a starting node sends to the cluster after applying retention. Immutable.
+ * The state of a starting node's replicas after retention, as reported to the cluster. Immutable.
  *
  * @param incompleteQueues the incarnations of the queues whose local replica may have less than the metadata assumes
  * @param replicasToMerge see {@link ClusterCommand.NodeBack#replicas}

@@ -65,7 +65,6 @@ public final class StoredReplicas {
         return states;
     }
 
-    /** @param metadata the metadata that provides the queue names */
     public List<ReplicaRetentionPolicy.StoredReplica> list(StoredMetadata metadata) {
         List<ReplicaRetentionPolicy.StoredReplica> result = new ArrayList<>();
         new TreeMap<>(states).forEach((generation, state) -> {

@@ -3,9 +3,8 @@ package io.leveret.node.cluster.replication;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reports how the clients of all live nodes use a queue. The leader cannot determine this alone, because it does not
- * see the consumers and requests of a node that is unresponsive, unreachable or still subscribed to an earlier leader.
- * Thread-safe.
+ * Reports how the clients of all live nodes use a queue. The leader alone cannot see the consumers and requests of a
+ * node that is unresponsive, unreachable or still subscribed to an earlier leader. Thread-safe.
  */
 @FunctionalInterface
 public interface UsageSource {

@@ -4,9 +4,8 @@ import io.leveret.node.journal.V1JournalConverter;
 import java.nio.ByteBuffer;
 
 /**
- * Converts journal streams from format 1. In that format, the stream id is the queue's incarnation and the stream
- * starts with a generation. The converted metadata uses the stream id as the generation, so a converted stream starts
- * with the incarnation instead. Deterministic.
+ * Converts journal streams from format 1, where the stream id is the incarnation and a stream starts with a generation.
+ * The converted metadata uses that id as the generation, so a stream now starts with the incarnation. Deterministic.
  */
 public final class V1StreamConverter implements V1JournalConverter.PayloadConverter {
     @Override

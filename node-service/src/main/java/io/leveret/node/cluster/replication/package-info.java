@@ -1,7 +1,4 @@
-/**
- * The local replicas of a node. The {@code core} package implements the replication protocol without I/O; this package
- * connects it to the journal, the links, the metadata and the clock.
- */
+/** A node's local replicas. Connects the I/O-free protocol in {@code core} to the journal, links and metadata. */
 @NullMarked
 package io.leveret.node.cluster.replication;
 

@@ -14,11 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The state of the network between the nodes that the metadata records as live. Immutable.
- *
- * @param brokenLinks the broken links between nodes that both respond
- * @param unresponsiveNodes the nodes that do not respond. They may have failed, so their links count as neither working
- *     nor broken.
+ * The state of the network between the nodes that the metadata records as live. An unresponsive node may have failed,
+ * so its links count as neither working nor broken. Immutable.
  */
 public record Connectivity(List<BrokenLink> brokenLinks, List<NodeName> unresponsiveNodes) {
     /** The state in which all live nodes can reach each other. */

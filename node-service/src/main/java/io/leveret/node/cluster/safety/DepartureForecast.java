@@ -15,10 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Predicts the effects of stopping or losing a set of nodes. It dry-runs the cluster's own rules, so no promotion logic
- * is duplicated here. Deterministic. Not thread-safe.
- */
+/** Predicts the effects of stopping or losing nodes by dry-running the real rules. Deterministic. Not thread-safe. */
 public final class DepartureForecast {
     /** The way in which the nodes leave, which determines the policy key that governs promotions. */
     public enum Departure {

@@ -10,11 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Predicts how a drain would affect the queues that a node leads, using the placement controller's rules.
- * Deterministic.
- *
- * @param movableCount the number of leaders that would move
- * @param unmovableQueues the queues that no other node is eligible to lead
+ * Predicts, using the placement controller's rules, how many of a node's leaders a drain would move, and which queues
+ * no other node is eligible to lead. Deterministic.
  */
 public record DrainForecast(int movableCount, List<QueueName> unmovableQueues) {
 

@@ -4,8 +4,7 @@ import io.leveret.model.NodeName;
 import java.util.List;
 
 /**
- * Predicts how a policy change would affect one queue's replicas, using the placement controller's rules.
- * Deterministic.
+ * Predicts how the placement controller would change one queue's replicas after a policy change. Deterministic.
  *
  * @param target the nodes that would hold the queue once its mirrors are synchronised, leader first
  * @param autoSyncCount the number of mirrors that would copy the backlog automatically
@@ -21,8 +20,7 @@ public record PolicyForecast(
         boolean lacksMirror) {
 
     /**
-     * Also adds the new replicas to the node loads of {@code proposed}, so that later forecasts spread their replicas
-     * as the controller would.
+     * Also adds the new replicas to the loads of {@code proposed}, so that later forecasts spread like the controller.
      *
      * @param proposed the same placement in an image with the changed policies
      * @param isEmpty whether the queue is known to be empty, so that new mirrors are in sync immediately

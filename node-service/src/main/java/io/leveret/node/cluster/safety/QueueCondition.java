@@ -13,17 +13,11 @@ import io.leveret.node.cluster.placement.PlannedLoads;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Replication health of one queue, derived from its placement and policy in one metadata image. Deterministic. Not
- * thread-safe.
- */
+/** A queue's replication health, from its placement and policy in one image. Deterministic. Not thread-safe. */
 public record QueueCondition(
         PlannedLoads loads, QueueDefinition definition, EffectivePolicy policy, QueuePlacement placement) {
 
-    /**
-     * Returns the down nodes that may hold messages the leader lacks. If there are any, the queue is
-     * <em>incomplete</em>.
-     */
+    /** Returns the down nodes that may hold messages the leader lacks, which make the queue <em>incomplete</em>. */
     public List<NodeName> nodesWithMissingMessages() {
         return nodesWithMissingMessages(image(), placement);
     }
@@ -46,10 +40,7 @@ public record QueueCondition(
         return placement.leader() != null && countUnsynchronised(placement.nodes()) > 0;
     }
 
-    /**
-     * Whether mirrors synchronise automatically. True without a mirroring policy, so that the last mirrors can be
-     * dropped.
-     */
+    /** Whether mirrors sync automatically. True without a mirroring policy, so that the last ones can be dropped. */
     public boolean isSyncAutomatic() {
         MirroringPolicy mirroring = mirroring();
         return mirroring == null || mirroring.isSyncAutomatic();

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes why stopping a node is unsafe: the cluster would lose its majority, or queues would have too few replicas
- * to accept publishes. Deterministic.
+ * The risk of stopping a node: the cluster loses its majority, or queues have too few replicas. Deterministic.
  *
  * @param queues the queues that would refuse publishes
  * @param isPermanent whether waiting cannot help, because all voters are up and these queues are fully in sync
@@ -20,10 +19,7 @@ public record QuorumRisk(String reason, List<QueueCondition> queues, boolean isP
     public static final QuorumRisk PAUSED =
             new QuorumRisk("This node has no majority of the cluster with it", List.of(), false);
 
-    /**
-     * Returns the risk of stopping the node, or null if it is safe. As in RabbitMQ, the only node of a cluster may
-     * always stop.
-     */
+    /** Returns the risk of stopping the node, or null. As in RabbitMQ, a cluster's only node may always stop. */
     public static @Nullable QuorumRisk ofStop(
             NodeName node, Collection<NodeName> voters, ClusterImage image, Connectivity connectivity) {
         List<NodeName> others =

@@ -8,9 +8,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node with a broken link leaves the load balancer. It does so only if its own clients are affected, and
- * only in favour of a node that reaches more queue leaders. The best-connected node therefore always stays ready.
- * Deterministic, no I/O. Not thread-safe.
+ * Decides whether a node with a broken link leaves the load balancer. It does so only if its clients are affected and
+ * another node reaches more leaders, so the best-connected node stays ready. Deterministic. Not thread-safe.
  */
 public final class ReadinessRule {
     private @Nullable NodeName alternative;

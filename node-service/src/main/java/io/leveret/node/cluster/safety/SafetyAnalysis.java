@@ -36,9 +36,7 @@ public final class SafetyAnalysis {
         return loads;
     }
 
-    /**
-     * Returns the queue's condition. This matches its name against the policies, so callers should reuse the result.
-     */
+    /** Returns the queue's condition. This matches its name against the policies, so reuse the result. */
     public QueueCondition conditionOf(QueuePlacement queue) {
         QueueDefinition definition =
                 Objects.requireNonNull(image.definitions().queue(queue.queue()), "the placement is from another image");

@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs failovers on the node that takes over, and periodically logs a reminder about its incomplete queues.
- * Thread-safe; the reminder is owned by the executor. Bound: per command, one line for each promotion kind and former
- * leader, regardless of the number of queues.
+ * Logs failovers on the node that takes over, and periodic reminders about its incomplete queues. Thread-safe; the
+ * reminder is owned by the executor. Bound: per command, one line for each promotion kind and former leader.
  */
 public final class SafetyLog implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(SafetyLog.class);

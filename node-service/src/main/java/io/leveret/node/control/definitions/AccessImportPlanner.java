@@ -97,10 +97,7 @@ final class AccessImportPlanner {
         }
     }
 
-    /**
-     * Warns about a tag that resembles a known one. Any string is a valid tag, so a typo would silently grant no
-     * permissions.
-     */
+    /** Warns about a tag that resembles a known one. Any tag is valid, so a typo would silently grant nothing. */
     private static void warnIfMistyped(ImportEntry entry, String tag) {
         String normalized = Normalizer.normalize(tag, Normalizer.Form.NFKC)
                 .toLowerCase(Locale.ROOT)
@@ -120,10 +117,7 @@ final class AccessImportPlanner {
         }
     }
 
-    /**
-     * Reuses the stored hash if the password is unchanged. A new salt would count as a change and end the user's
-     * sessions.
-     */
+    /** Reuses the stored hash if the password is unchanged, because a new salt would end the user's sessions. */
     private UserDefinition reuseStoredHash(UserDefinition user, String password) {
         UserDefinition existing = plan.image().user(user.name());
         return existing != null

@@ -21,10 +21,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Copies a vhost's definitions from the active cluster to this passive one: queues, exchanges, bindings, policies,
- * permissions, and the users who hold those permissions. Parameters are not copied, because a shovel must not run in
- * both clusters. Nothing is ever deleted, so an active cluster that restarts empty after losing its disks cannot wipe
- * this one.
+ * Copies a vhost's queues, exchanges, bindings, policies, permissions and their users from the active cluster to this
+ * passive one. Parameters are not copied, because a shovel must not run in both clusters. Nothing is ever deleted, so
+ * an active cluster that restarts empty after losing its disks cannot wipe this one.
  */
 public final class DefinitionSync implements RemoteDefinitionsImporter {
     private static final String PERMISSIONS = "permissions";

@@ -33,10 +33,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Exports definitions in the definitions file format. Omits exclusive and internal queues, and each vhost's default
- * objects.
- */
+/** Exports a definitions file. Omits exclusive and internal queues, and each vhost's default objects. */
 public final class DefinitionsExport {
     private static final String OPERATOR_POLICY = "operator_policy";
 
@@ -158,10 +155,7 @@ public final class DefinitionsExport {
                 .toList();
     }
 
-    /**
-     * Returns the arguments to export. A queue that predates its vhost's default queue type gets an explicit type, or
-     * an import would assign it the default.
-     */
+    /** A queue older than its vhost's default queue type gets an explicit type, or an import would change it. */
     private static Map<String, Object> arguments(DefinitionsImage image, QueueDefinition queue) {
         Map<String, Object> arguments = new LinkedHashMap<>(queue.arguments());
         arguments.remove(DelayQueue.MARKER_ARGUMENT); // release 0.3.0 accepted it from clients

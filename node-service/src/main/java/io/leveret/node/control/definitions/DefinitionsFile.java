@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The entries of a definitions file, or of several files treated as one. Used for a single import. Not thread-safe. */
+/** The entries of one definitions file, or of several treated as one, for a single import. Not thread-safe. */
 public final class DefinitionsFile {
     private static final List<String> CLUSTER_SECTIONS =
             List.of("users", "vhosts", "permissions", "topic_permissions", "global_parameters");
@@ -87,10 +87,7 @@ public final class DefinitionsFile {
         return this;
     }
 
-    /**
-     * Whether the file has a policy list. Every export does, even if it is empty. Without one, the policies of the
-     * file's queues are unknown.
-     */
+    /** Whether the file has a policy list, as every export does. Without one, its queues' policies are unknown. */
     boolean hasPolicyList() {
         return hasPolicyList;
     }

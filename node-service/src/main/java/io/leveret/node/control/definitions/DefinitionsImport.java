@@ -31,9 +31,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * A single import of definitions. It is first planned, which changes nothing, and may then be applied. It adds and
- * replaces objects but never deletes any. Not thread-safe; blocks the calling thread. Bound: {@value #MAX_IN_FLIGHT}
- * proposals in flight.
+ * A single import of definitions, which is planned without side effects and may then be applied. It adds and replaces
+ * objects but never deletes any. Not thread-safe; blocks. Bound: {@value #MAX_IN_FLIGHT} proposals in flight.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
@@ -47,10 +46,7 @@ public final class DefinitionsImport {
     /** Changes are idempotent, so they are retried to let a long import survive an election. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /**
-     * Queues declared in one batch get similar placements, so a batch is limited to the number of queues already
-     * declared, divided by this value.
-     */
+    /** Caps a batch of queues at 1/n of those already declared, because a batch gets similar placements. */
     private static final int BATCH_DIVISOR = 8;
 
     private final Definitions store;
@@ -124,22 +120,14 @@ public final class DefinitionsImport {
         return reasons;
     }
 
-    /**
-     * Logs a summary of the import, and a warning for each object that has notes.
-     *
-     * @param source the file name, or the user who uploaded the definitions
-     */
+    /** Logs a summary, and a warning for each object with notes. {@code source} is a file name or the uploader. */
     void log(String source) {
         ImportReport report = report();
         report.remarks().forEach(line -> LOG.warn("definitions from {}: {}", source, line));
         LOG.info("definitions from {} are imported: {}", source, report.summary());
     }
 
-    /**
-     * Applies all entries that are neither refused nor skipped.
-     *
-     * @param author the user name to record in events
-     */
+    /** Applies all entries that are neither refused nor skipped, recording the author in events. */
     public DefinitionsImport apply(String author) {
         return apply(author, applied -> {});
     }

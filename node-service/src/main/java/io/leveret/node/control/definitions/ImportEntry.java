@@ -19,10 +19,7 @@ final class ImportEntry {
     private String location;
     private Result result = Result.UNCHANGED;
 
-    /**
-     * @param kind the section of the file that contains the object, such as {@code queues}
-     * @param targetVhost the vhost to import all objects into; null if each object names its own
-     */
+    /** Creates an entry of the file section {@code kind}. A non-null {@code targetVhost} overrides its own vhost. */
     ImportEntry(String kind, String location, JsonNode json, @Nullable VhostName targetVhost) {
         this.kind = kind;
         this.location = location;

@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The changes that an import requires. Each is tried on a private copy of the image, with the same rules that the
- * cluster applies. All results are therefore known before anything changes, and objects that already exist are never
- * proposed. Deterministic. Not thread-safe.
+ * The changes that an import requires. Each is tried on a private copy of the image, using the cluster's rules, so all
+ * results are known in advance and existing objects are never proposed. Deterministic. Not thread-safe.
  */
 final class ImportPlan {
     private final List<List<Step>> rounds = new ArrayList<>();
@@ -83,11 +82,7 @@ final class ImportPlan {
         add(entry, change, Result.CREATED, entry::refuse);
     }
 
-    /**
-     * Adds the change that creates an object.
-     *
-     * @param onRefused receives the reason if the change cannot be applied
-     */
+    /** Adds the change that creates an object, or passes the reason why it cannot be applied to {@code onRefused}. */
     void add(ImportEntry entry, DefinitionChange change, Consumer<String> onRefused) {
         add(entry, change, Result.CREATED, onRefused);
     }

@@ -21,21 +21,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Compares a queue's policy and mirrors in the source cluster with those it gets in this cluster, within one vhost.
- * Deterministic.
- */
+/** Compares a queue's policy and mirrors in the source cluster and in this one, for one vhost. Deterministic. */
 final class PolicyComparison {
     private final PolicyGroup policies;
     private final PolicyGroup operatorPolicies;
     private final PolicyMatcher matcher;
     private final Set<NodeName> dataNodes;
 
-    /**
-     * The source and local policies of one kind: regular or operator policies.
-     *
-     * @param field the field of {@code /api/queues} that names the applied policy
-     */
+    /** Source and local policies of one kind. {@code field} names the applied policy in {@code /api/queues}. */
     private record PolicyGroup(
             String label, String field, SourcePolicies source, Map<String, PolicyDefinition> local) {}
 
@@ -59,9 +52,7 @@ final class PolicyComparison {
 
     /**
      * Describes the differences, their causes and how to avoid them, or returns null if there are none.
-     *
-     * @param sourceQueue the queue's entry in the source's {@code /api/queues}; a missing node if only a file is
-     *     available
+     * {@code sourceQueue} is from the source's {@code /api/queues}, or a missing node if only a file is available.
      */
     @Nullable
     String describeDifference(QueueDefinition queue, JsonNode sourceQueue) {
@@ -199,9 +190,7 @@ final class PolicyComparison {
         return keys.isEmpty() ? "its settings stay the same" : "these keys differ: " + String.join(", ", keys);
     }
 
-    /**
-     * Joins sentences into a note. It starts in lower case and has no full stop, because it continues a report line.
-     */
+    /** Joins sentences into a note that continues a report line, so it starts in lower case and has no full stop. */
     private static String joinSentences(List<String> sentences) {
         StringBuilder text = new StringBuilder(sentences.get(0));
         sentences.stream()

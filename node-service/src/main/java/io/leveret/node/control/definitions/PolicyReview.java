@@ -120,10 +120,7 @@ final class PolicyReview {
                 addNote(notes, entry, describeWiderScope(entry, image.operatorPolicies(vhost), byOperatorPolicy)));
     }
 
-    /**
-     * Returns a warning if the policy applies to queues for which RabbitMQ skips it, or would leave future queues
-     * without mirrors; otherwise null.
-     */
+    /** Warns if the policy covers queues that RabbitMQ skips, or leaves future queues unmirrored. Null otherwise. */
     private static @Nullable String describeWiderScope(
             ImportEntry entry,
             Map<String, PolicyDefinition> policies,

@@ -52,7 +52,7 @@ final class SettingsImportPlanner {
                 entry -> plan.add(entry, new DefinitionChange.PutPolicy(readPolicy(entry, entry.json(), false))));
     }
 
-    /** Plans shovels. They follow queues, because a shovel would declare a missing queue with the wrong arguments. */
+    /** Plans shovels. They follow queues, because a shovel would declare a missing queue with wrong arguments. */
     void planAfterQueues() {
         plan.planLastWins(parameters(true), this::planShovel);
     }

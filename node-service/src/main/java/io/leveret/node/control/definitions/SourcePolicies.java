@@ -102,9 +102,8 @@ final class SourcePolicies {
     }
 
     /**
-     * Returns the policies that may apply to the queue. There is more than one only if priorities tie.
-     *
-     * @param reportedName the policy name reported by the running source, which breaks a tie; empty if unknown
+     * Returns the policies that may apply to the queue: several only if priorities tie. {@code reportedName}, the
+     * policy that the running source reports, breaks a tie; it is empty if unknown.
      */
     List<PolicyDefinition> candidates(QueueDefinition queue, String reportedName) {
         List<PolicyDefinition> matching = matcher.matchingPolicies(queue).stream()

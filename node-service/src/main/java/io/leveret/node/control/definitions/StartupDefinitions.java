@@ -37,11 +37,7 @@ public final class StartupDefinitions {
         this.definitions = definitions.skipReservedQueues();
     }
 
-    /**
-     * Reads the file or directory without applying it.
-     *
-     * @throws IOException if it is unreadable or invalid
-     */
+    /** Reads the file or directory without applying it. Throws if it is unreadable or invalid. */
     public static StartupDefinitions read(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             return new StartupDefinitions(path, DefinitionsFile.of(readJson(path)));
@@ -90,11 +86,7 @@ public final class StartupDefinitions {
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Imports the definitions and logs the report. Blocks until they are applied.
-     *
-     * @throws IOException if the import fails; the message lists all invalid objects
-     */
+    /** Imports the definitions, waits until they apply, and logs the report. A failure lists all invalid objects. */
     public void load(ControlContext context) throws IOException {
         try {
             DefinitionsImport plan = DefinitionsImport.plan(context, definitions, null);

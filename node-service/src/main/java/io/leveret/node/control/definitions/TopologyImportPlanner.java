@@ -58,10 +58,7 @@ final class TopologyImportPlanner {
         ImportNotes.checkQueueArguments(entry, queue);
     }
 
-    /**
-     * Parses a queue. Its type comes from the argument, else from the {@code type} field, else from the vhost's
-     * default.
-     */
+    /** Parses a queue. The type argument overrides the {@code type} field, which overrides the vhost's default. */
     private QueueDefinition queueDefinition(ImportEntry entry) {
         QueueName name = new QueueName(plan.requireVhost(entry), entry.requiredString("name"));
         boolean isDurable = QueueResource.flag(entry.json(), "durable");
@@ -107,10 +104,7 @@ final class TopologyImportPlanner {
         declare(entry, new DefinitionChange.DeclareExchange(exchange), exists);
     }
 
-    /**
-     * Plans a declaration. An existing object with different properties is kept, because replacing it could delete
-     * messages.
-     */
+    /** Plans a declaration. Keeps a conflicting existing object, because replacing it could delete messages. */
     private void declare(ImportEntry entry, DefinitionChange change, boolean exists) {
         plan.add(
                 entry,

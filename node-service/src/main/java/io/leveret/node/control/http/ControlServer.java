@@ -22,11 +22,8 @@ public final class ControlServer implements AutoCloseable {
     private final WebServer server;
 
     /**
-     * Starts the server.
-     *
-     * @param api see {@code ControlApi.servlet}
-     * @param readinessCheck whether the node can serve clients; may be called from any thread
-     * @throws ListenException if the port is in use
+     * Starts the server with the servlet from {@code ControlApi.servlet}, or throws {@link ListenException} if the port
+     * is in use. {@code readinessCheck} reports whether the node can serve clients, and must be thread-safe.
      */
     public ControlServer(InetSocketAddress address, HttpServlet api, BooleanSupplier readinessCheck) {
         if (address.isUnresolved()) {

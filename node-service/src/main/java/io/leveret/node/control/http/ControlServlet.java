@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ControlServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
     private static final Logger LOG = LoggerFactory.getLogger(ControlServlet.class);
-    /** The definitions of a large cluster take a few megabytes. */
+    /** Maximum body size. The definitions of a large cluster take a few megabytes. */
     private static final int MAX_BODY_BYTES = 64 << 20;
 
     /** Bodies up to this size need no reservation, so logins and queries still work during a large import. */

@@ -5,10 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS settings of the control API.
- *
- * @param material null if this node does not offer TLS
- * @param isRequired whether this node refuses to call nodes that do not offer TLS
+ * TLS settings of the control API. {@code material} is null if this node does not offer TLS. If {@code isRequired},
+ * this node refuses to call nodes that do not offer it.
  */
 public record ControlTls(@Nullable TlsMaterial material, boolean isRequired) {
     public static final ControlTls NONE = new ControlTls(null, false);

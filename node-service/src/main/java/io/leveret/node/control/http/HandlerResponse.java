@@ -3,11 +3,7 @@ package io.leveret.node.control.http;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The response returned by a route handler.
- *
- * @param body the object to serialise as JSON, or null for no body
- */
+/** The response of a route handler. The body, if not null, is serialised as JSON. */
 public record HandlerResponse(int status, @Nullable Object body, Map<String, String> headers) {
     private static final HandlerResponse CREATED = new HandlerResponse(201, null, Map.of());
     private static final HandlerResponse NO_CONTENT = new HandlerResponse(204, null, Map.of());

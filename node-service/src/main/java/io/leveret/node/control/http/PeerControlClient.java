@@ -72,10 +72,7 @@ public final class PeerControlClient {
                 .exceptionallyCompose(e -> CompletableFuture.failedFuture(withTarget(target, Causes.unwrap(e))));
     }
 
-    /**
-     * Adds the target to the message of a network failure. Preserves {@link ConnectException}, which proves that
-     * nothing was sent.
-     */
+    /** Names the target in a network error. Preserves {@link ConnectException}, which proves nothing was sent. */
     private Throwable withTarget(String target, Throwable cause) {
         if (!(cause instanceof IOException)) {
             return cause;

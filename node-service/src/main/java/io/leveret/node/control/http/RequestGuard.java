@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Accepts only requests that are signed with the cluster secret, recent, addressed to this process, and not replayed.
- * Nonces are kept for twice the allowed clock skew; after that, a replay is rejected as too old. The lock is held only
- * for one map lookup. Thread-safe.
+ * Accepts only requests that are signed with the cluster secret, recent, addressed to this process and not replayed.
+ * Nonces are kept for twice the allowed clock skew; older replays fail the age check. Thread-safe.
  */
 public final class RequestGuard {
     /** Maximum number of stored nonces; further requests are refused. Normal clients send fewer in two minutes. */
@@ -34,11 +33,7 @@ public final class RequestGuard {
         this.clock = clock;
     }
 
-    /**
-     * Rejects the request unless it is signed, recent and not a replay.
-     *
-     * @param digest the claimed digest of the body, which the caller must still verify
-     */
+    /** Rejects a request that is unsigned, stale or replayed. The caller must verify the body's claimed digest. */
     void check(ControlSignature.Request request, String digest, String requestSignature) {
         long now = clock.currentTimeMillis();
         long sentAtMillis = parseTimestamp(request.millis());

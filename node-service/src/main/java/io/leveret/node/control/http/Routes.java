@@ -60,9 +60,7 @@ public final class Routes {
         });
     }
 
-    /**
-     * Returns a copy with each handler replaced by the wrapper's result for its {@linkplain #names name} and handler.
-     */
+    /** Returns a copy with each handler wrapped. The wrapper also receives the route's {@linkplain #names name}. */
     public Routes wrapHandlers(BiFunction<String, Handler, Handler> wrapper) {
         Routes wrapped = new Routes();
         routes.forEach(route -> wrapped.routes.add(
@@ -70,17 +68,12 @@ public final class Routes {
         return wrapped;
     }
 
-    /** The method and path of every route, such as {@code PUT queues/{vhost}/{queue}}. */
+    /** Returns the method and path of every route, such as {@code PUT queues/{vhost}/{queue}}. */
     public List<String> names() {
         return routes.stream().map(Route::name).toList();
     }
 
-    /**
-     * Finds the handler for a request.
-     *
-     * @param path the decoded path segments
-     * @throws ControlApiException if no route matches the path, or none for this method
-     */
+    /** Finds the handler for the decoded path segments, or rejects the request with 404 or 405. */
     public Match find(String method, List<String> path) {
         boolean pathExists = false;
         for (Route route : routes) {

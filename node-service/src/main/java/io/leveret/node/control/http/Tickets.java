@@ -16,9 +16,8 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a login for transport between the admin and the nodes. An internal user is sent as its name. Any other login
- * is sent as a ticket, encrypted with the cluster secret. A ticket is longer than any user name, so no release can
- * mistake it for one. Thread-safe.
+ * Encodes a login for transport between the admin and the nodes: an internal user as its name, any other as a ticket
+ * encrypted with the cluster secret. A ticket is too long to be mistaken for a user name. Thread-safe.
  */
 public final class Tickets {
     private static final byte[] NO_ASSOCIATED_DATA = {};

@@ -9,20 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The queues and clients that remain in the cluster being migrated from: the remote one, or this one when migrating
- * back.
- *
- * @param queues all its non-exclusive queues
- */
+/** The non-exclusive queues and the clients left in the cluster being migrated from, in either direction. */
 record MigrationBacklog(List<QueueBacklog> queues, List<RemainingClient> clients) {
     private static final int MAX_LISTED_QUEUES = 5;
 
-    /**
-     * @param messages the queue's length, or null if unknown
-     * @param perSecond the rate of change of the length; 0 if unknown
-     * @param unknownReason the reason why the length is unknown
-     */
+    /** A queue's length and its rate of change. If unknown, {@code messages} is null and {@code perSecond} is 0. */
     record QueueBacklog(
             String vhost,
             String name,

@@ -82,7 +82,7 @@ final class MigrationDrainCheck {
         }
     }
 
-    /** Returns the reason why the old cluster cannot be stopped yet, or null if the view shows none. */
+    /** Returns the reason why the old cluster cannot be stopped yet, or null if it can. */
     static @Nullable String blockingReason(MigrationView view, boolean ignoreClients) {
         return view.error() != null
                 ? "whether anything is left is unknown: " + view.error()
@@ -90,11 +90,7 @@ final class MigrationDrainCheck {
                         view.queues(), ignoreClients ? 0 : view.clients().size());
     }
 
-    /**
-     * Runs the given action if no messages or clients remain, and rejects the request otherwise.
-     *
-     * @param action receives the final view
-     */
+    /** Passes the final view to the action if no messages or clients remain, and rejects the request otherwise. */
     HandlerResponse finishIfEmpty(
             Migration migration, boolean ignoreClients, Function<MigrationView, HandlerResponse> action) {
         // Check before closing the bridges, because the resulting requeue counts against delivery limits.

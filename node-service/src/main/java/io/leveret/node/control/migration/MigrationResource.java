@@ -121,10 +121,7 @@ public final class MigrationResource {
         return resources.cluster().image().definitions();
     }
 
-    /**
-     * @param image the definitions of this cluster before the migration
-     * @param errors the errors of an import that has already run, in addition to those in its plan
-     */
+    /** Reports against the {@code image} from before the migration, adding the {@code errors} of a past import. */
     private MigrationReport report(
             SourceSnapshot snapshot,
             DefinitionsImage image,
@@ -228,10 +225,7 @@ public final class MigrationResource {
         }
     }
 
-    /**
-     * Whether the migration's author is still an administrator. If not, its links have stopped, and starting it again
-     * takes it over.
-     */
+    /** Whether the author is still an administrator. If not, the links stop until the migration is started again. */
     static boolean isAuthorAdmin(Migration migration, DefinitionsImage image) {
         Creator author = migration.author();
         return author == null || image.hasTag(author, UserDefinition.ADMINISTRATOR);

@@ -91,11 +91,7 @@ final class MigrationStatus {
         return bridges().migrationSync().errors();
     }
 
-    /**
-     * Builds the status by querying all nodes and the remote cluster.
-     *
-     * @param isFinalCheck see {@link RemoteBacklogScanner}
-     */
+    /** Queries all nodes and the remote cluster. For {@code isFinalCheck}, see {@link RemoteBacklogScanner}. */
     MigrationView view(Migration migration, boolean isFinalCheck) {
         String displayAddress = "";
         String error = null;

@@ -28,9 +28,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Finds the messages and clients that remain in the remote cluster. Its HTTP API is used only to list queues and
- * connections, because its statistics may be stale or disabled. Queue lengths are queried over AMQP. Not thread-safe;
- * blocks the calling thread.
+ * Finds the messages and clients that remain in the remote cluster. Queue lengths are queried over AMQP, because the
+ * HTTP API's statistics may be stale or disabled. Not thread-safe; blocks the calling thread.
  */
 final class RemoteBacklogScanner {
     private static final String CONNECTIONS_PATH = "/api/connections?columns=user,vhost,peer_host,peer_port,protocol,"
@@ -46,9 +45,7 @@ final class RemoteBacklogScanner {
     private final RemoteConnections connections;
     private final boolean isFinalCheck;
 
-    /**
-     * @param isFinalCheck whether the bridges are closed, so that every consumer is a client and lengths must be exact
-     */
+    /** @param isFinalCheck whether the bridges are closed, so all consumers are clients and lengths must be exact */
     RemoteBacklogScanner(
             Migration migration, SourceClusterApi api, RemoteConnections connections, boolean isFinalCheck) {
         this.migration = migration;
@@ -149,10 +146,8 @@ final class RemoteBacklogScanner {
     /**
      * Returns the listed connections, excluding those of the bridges. Bridges are identified by port, because RabbitMQ
      * lists no connection names without statistics. Behind NAT or a load balancer no port matches, so one plausible
-     * connection is removed per bridge.
-     *
-     * @param before the bridges' connections just before the list was fetched; {@code after} is the same just
-     *     afterwards
+     * connection is removed per bridge. The bridges' endpoints are sampled just {@code before} and {@code after} the
+     * listing.
      */
     static List<RemainingClient> clients(JsonNode listed, List<Endpoint> before, List<Endpoint> after) {
         List<JsonNode> remaining = new ArrayList<>(listed.values());

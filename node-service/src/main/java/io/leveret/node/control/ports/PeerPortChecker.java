@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the four inter-node ports of a peer. Uses new connections, because established ones keep working after a
  * certificate has expired or is no longer trusted. The control API accepts both TLS and plain HTTP, so it reveals
- * whether the peer has TLS enabled and uses the same secret. Thread-safe.
- *
- * @param tls null if this node has no inter-node TLS
+ * whether the peer has TLS enabled and uses the same secret. {@code tls} is null without inter-node TLS. Thread-safe.
  */
 record PeerPortChecker(
         NodeName self, MemberAddress peer, @Nullable TlsMaterial tls) {
@@ -36,11 +34,8 @@ record PeerPortChecker(
     private static final int MAX_REASON_LENGTH = 400;
 
     /**
-     * The result of calling the peer's control API.
-     *
-     * @param error empty if the request was accepted
-     * @param hasTls null if unknown
-     * @param state the state of the peer's process; empty if unknown
+     * The result of calling the peer's control API. {@code error} is empty on success. If unknown, {@code hasTls} is
+     * null and {@code state}, that of the peer's process, is empty.
      */
     private record ApiResult(String error, @Nullable Boolean hasTls, String state) {}
 

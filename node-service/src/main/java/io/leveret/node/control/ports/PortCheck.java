@@ -58,7 +58,7 @@ public final class PortCheck {
                 .toList();
     }
 
-    /** Returns the other members or, on a new node, the nodes that it is trying to discover. */
+    /** Returns the other members or, on a new node, the nodes that it is trying to contact. */
     List<PeerPortChecker> peers() {
         DiscoveryResponse localInfo;
         try {

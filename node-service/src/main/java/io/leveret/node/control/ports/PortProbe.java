@@ -11,11 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of opening a test connection to a port. It is closed before any application data is sent.
- *
- * @param reason empty unless the kind is {@code FAILED}
- */
+/** The result of a test connection, which sends no application data. Only {@code FAILED} has a reason. */
 record PortProbe(Kind kind, String reason) {
     private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -33,11 +29,7 @@ record PortProbe(Kind kind, String reason) {
         return new PortProbe(Kind.FAILED, reason);
     }
 
-    /**
-     * Connects on a dedicated thread, so that an unresponsive port does not delay other probes.
-     *
-     * @param handshake null for a port without TLS
-     */
+    /** Connects on its own thread, so that a hung port delays no other probe. A null handshake means no TLS. */
     static CompletableFuture<PortProbe> start(String host, int port, @Nullable TlsHandshakeProbe handshake) {
         CompletableFuture<PortProbe> result = new CompletableFuture<>();
         try (BlockingThread thread = new BlockingThread("port-probe", result::completeExceptionally)) {

@@ -7,9 +7,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Debounces log messages about peers' ports. A result is logged once, after two consecutive checks agree on it, so a
- * node that is starting or stopping does not cause a line for every step. Deterministic. Not thread-safe. Bound: two
- * results per peer.
+ * Logs the status of a peer's ports once two consecutive checks agree, so that a starting or stopping node does not
+ * cause a line for every step. Deterministic. Not thread-safe. Bound: two results per peer.
  */
 final class PortStatusDebouncer {
     private final Consumer<String> warningLog;

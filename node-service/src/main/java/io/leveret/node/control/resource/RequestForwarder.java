@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Finds the node that must handle a request, and forwards the request to it. The caller must have checked the user's
- * permissions.
- */
+/** Forwards a request to the node that must handle it. The caller must have checked the user's permissions. */
 public final class RequestForwarder {
     private final ClusterView cluster;
     private final ClusterImage image;

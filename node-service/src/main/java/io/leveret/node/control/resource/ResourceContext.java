@@ -70,10 +70,7 @@ public final class ResourceContext {
         return context().store();
     }
 
-    /**
-     * Returns the caller's permissions for a request within a vhost. A missing vhost causes a 404 instead of an
-     * authorisation error.
-     */
+    /** Returns the caller's permissions in a vhost. A missing vhost causes a 404, not an authorisation error. */
     public PermissionChecker permissions(ControlRequest request) {
         if (request.login() != null
                 && context().store().image().vhost(request.vhost()) == null
@@ -88,11 +85,7 @@ public final class ResourceContext {
         return permissionsOf(request.login());
     }
 
-    /**
-     * Returns a permission checker that blocks while it queries a backend.
-     *
-     * @param login null for the operator
-     */
+    /** Returns a permission checker that blocks while it queries a backend. A null login means the operator. */
     public PermissionChecker permissionsOf(@Nullable Login login) {
         return login == null
                 ? new PermissionChecker(context().permissions(), null)
@@ -100,9 +93,8 @@ public final class ResourceContext {
     }
 
     /**
-     * Returns the caller as the author of something that runs later, or null for the operator.
-     *
-     * @param scopeResolver computes the scopes to store for a user of an external backend
+     * Returns the caller as the author of something that runs later, or null for the operator. For a user of an
+     * external backend, {@code scopeResolver} computes the scopes to store.
      */
     public @Nullable Creator creator(ControlRequest request, Function<PermissionChecker, List<String>> scopeResolver) {
         Login login = request.login();
@@ -122,10 +114,7 @@ public final class ResourceContext {
         return new ClusterView(context(), peers);
     }
 
-    /**
-     * Submits a change as the calling user. Without a majority it fails before it starts, so the client may retry on
-     * another node.
-     */
+    /** Submits a change as the caller. Fails up front without a majority, so the client may retry elsewhere. */
     public Outcome submit(ControlRequest request, DefinitionChange change) {
         return Await.outcome(requireWritable().store().submit(change, request.author()));
     }

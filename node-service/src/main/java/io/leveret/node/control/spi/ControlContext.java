@@ -31,14 +31,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of the running broker that the control API uses.
- *
- * @param voters supplies the nodes that currently count towards the majority
- * @param bridges the shovels and other bridges of this node
- * @param staticShovels the shovels defined in this node's configuration
- * @param version the product version
- * @param settings the variables in effect, without secrets
- * @param certificates the certificates of the TLS listeners
+ * The components of the running broker that the control API uses. {@code voters} supplies the nodes that count towards
+ * the majority, and {@code settings} has the variables in effect, without secrets.
  */
 public record ControlContext(
         MetadataStore store,
@@ -78,16 +72,11 @@ public record ControlContext(
 
     /** The listeners of this node. */
     public interface Listeners {
-        /** Returns the listeners that are currently open. */
         List<ListenerView> openListeners();
 
         boolean isSuspended();
 
-        /**
-         * Closes or reopens the AMQP listeners. Existing connections stay open.
-         *
-         * @throws IllegalStateException if a port is in use
-         */
+        /** Closes or reopens the AMQP listeners, leaving connections open. Throws if a port is in use. */
         void setSuspended(boolean isSuspended);
     }
 
@@ -108,9 +97,8 @@ public record ControlContext(
     /** Controls the placement of queues. */
     public interface Planner {
         /**
-         * Spreads replicas and leaders evenly. Completes when the moves are planned; they continue in the background.
-         *
-         * @param weights the weight of each queue; a queue with weight 0 is not moved
+         * Spreads replicas and leaders evenly by weight; queues with weight 0 stay. Completes when the moves are
+         * planned, and they continue in the background.
          */
         CompletionStage<?> rebalance(ToLongFunction<QueueName> weights, boolean movesReplicas);
 
@@ -125,9 +113,8 @@ public record ControlContext(
         CompletionStage<Integer> cancelRebalance();
 
         /**
-         * Moves a queue's leadership to an in-sync mirror. Completes when the attempt has finished.
-         *
-         * @return false if no attempt was made, because the node is not eligible to lead the queue
+         * Moves a queue's leadership to an in-sync mirror. Completes when the attempt has finished, or with false if
+         * the node is not eligible to lead the queue.
          */
         CompletionStage<Boolean> moveLeader(QueueName queue, NodeName target);
 

@@ -61,10 +61,8 @@ public final class DiscoveryClient {
     }
 
     /**
-     * Sends a discovery request to one node. Completes within a few seconds. The cause of a failure is an
-     * {@link IllegalStateException} whose message is meant for operators.
-     *
-     * @param peer the node's control address, as host:port
+     * Sends a discovery request to a control address (host:port). Completes within a few seconds. The cause of a
+     * failure is an {@link IllegalStateException} whose message is meant for operators.
      */
     public CompletableFuture<DiscoveryResponse> discover(String peer) {
         return discover(peer, "");
@@ -96,10 +94,7 @@ public final class DiscoveryClient {
                 : Causes.describe(cause);
     }
 
-    /**
-     * Fetches the cluster's record of this node from a peer. Empty if the peer is not serving, or does not respond
-     * within a few seconds.
-     */
+    /** Fetches the cluster's record of this node from a peer. Empty if the peer is not serving or times out. */
     public CompletableFuture<Optional<MajorityReport>> fetchMajorityReport(
             String peer, MemberAddress self, String clusterId) {
         String path = queryPath("standing", self, clusterId);
@@ -112,9 +107,7 @@ public final class DiscoveryClient {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /**
-     * Fetches a peer's own record of this node, whatever its state. Empty if it does not respond within a few seconds.
-     */
+    /** Fetches a peer's own record of this node, whatever the peer's state. Empty if the request times out. */
     public CompletableFuture<Optional<PeerStartupReport>> fetchPeerReport(
             String peer, MemberAddress self, String clusterId) {
         return CompletableFuture.completedFuture(peer)

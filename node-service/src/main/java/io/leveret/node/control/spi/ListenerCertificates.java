@@ -4,11 +4,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The current certificates of a TLS listener.
- *
- * @param file the certificate chain file, or the key store
- * @param expiryTimes the expiry time of each certificate in the chain, the node's own first
- * @param caFile the CA file; empty if clients need no certificate
+ * The current certificates of a TLS listener. {@code file} is the chain file or key store, and the expiry times follow
+ * the chain, the node's own certificate first. {@code caFile} is empty if clients need no certificate.
  */
 public record ListenerCertificates(
         String protocol,
@@ -21,11 +18,7 @@ public record ListenerCertificates(
 
     @FunctionalInterface
     public interface Source {
-        /**
-         * Reads the certificates of each TLS listener.
-         *
-         * @throws java.io.UncheckedIOException if a file cannot be read
-         */
+        /** Reads each TLS listener's certificates. Throws {@link java.io.UncheckedIOException} if unreadable. */
         List<ListenerCertificates> read();
     }
 

@@ -20,26 +20,16 @@ public interface LocalLeaders {
     /** Starts or resumes synchronising a queue's mirrors. Completes with false if this node is not the leader. */
     CompletionStage<Boolean> synchronise(QueueName queue);
 
-    /**
-     * Stops synchronising. Mirrors keep what they have received. Completes with false if this node is not the leader.
-     */
+    /** Stops synchronising; mirrors keep what they have. Completes with false if this node is not the leader. */
     CompletionStage<Boolean> cancelSync(QueueName queue);
 
-    /**
-     * Traces the next message until it is confirmed, waiting a few seconds at most. Fails if this node is not the
-     * leader.
-     */
+    /** Traces the next message until it is confirmed, for a few seconds at most. Fails if the leader is not local. */
     CompletionStage<MessageTrace> traceNext(QueueName queue);
 
-    /**
-     * Returns the progress of a queue's mirrors, and of the leader if it is missing messages. Empty if this node is not
-     * the leader.
-     */
+    /** Returns the progress of the mirrors, and of the leader if it lacks messages. Empty unless this node leads. */
     CompletionStage<Map<NodeName, MirrorProgress>> mirrorProgress(QueueName queue);
 
-    /**
-     * Reads a page of messages without consuming them. Fails unless this node leads the queue in the cursor's epoch.
-     */
+    /** Reads a page without consuming messages. Fails unless this node leads the queue in the cursor's epoch. */
     CompletionStage<QueuePage> readPage(QueuePage.Cursor cursor);
 
     /** Appends saved messages. Fails unless this node leads the queue in the placement's epoch. */
@@ -56,11 +46,8 @@ public interface LocalLeaders {
     List<QueueFault> faults();
 
     /**
-     * The state of one mirror.
-     *
-     * @param behind number of messages that the mirror lacks, or null if unknown
-     * @param sync the synchronisation in progress, or null
-     * @param reason the reason why the synchronisation is paused, or null
+     * The state of one mirror. {@code behind} counts the messages that it lacks, {@code sync} is the synchronisation in
+     * progress, and {@code reason} explains a pause. Each is null if unknown or not applicable.
      */
     record MirrorProgress(
             @Nullable Long behind,

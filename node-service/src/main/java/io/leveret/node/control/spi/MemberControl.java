@@ -12,13 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Operations with which a node joins and leaves a cluster. Thread-safe. The methods block. */
+/**
+ * Operations with which a node joins and leaves a cluster. Thread-safe. The methods block, and throw
+ * {@link IllegalStateException} if the node's state does not allow them.
+ */
 public interface MemberControl {
-    /**
-     * Returns this node's response to a discovery request.
-     *
-     * @throws IllegalStateException if the node is neither in a cluster nor searching for one
-     */
+    /** Returns this node's discovery response. Throws if it is neither in a cluster nor searching for one. */
     DiscoveryResponse discoveryResponse();
 
     /** Returns this process's local view of the members. Works in any state. */
@@ -37,65 +36,41 @@ public interface MemberControl {
         FORCED
     }
 
-    /**
-     * The outcome of a reset.
-     *
-     * @param deletedQueues the queues that the remaining cluster has lost, because they were not mirrored
-     */
+    /** The outcome of a reset. The remaining cluster has lost the {@code deletedQueues}, which were not mirrored. */
     record ResetResult(List<QueueName> deletedQueues, List<SetAsideQueue> setAside) {}
 
-    /**
-     * Removes this node from its cluster, and clears its data.
-     *
-     * @throws IllegalStateException if the broker is not stopped or the node cannot leave; its data is then kept
-     */
+    /** Leaves the cluster and clears the data. Throws, and keeps it, if the broker is not stopped or cannot leave. */
     ResetResult reset(ResetMode mode);
 
     /**
-     * Resets this node, so that it joins another node's cluster at its next start.
-     *
-     * @param controlAddress the control address of that node, as host:port
-     * @return the same as {@link #reset}; empty if this node is already a member and nothing has changed
-     * @throws IllegalStateException in the same cases as {@link #reset}, or if the other node does not respond
+     * Resets this node, so that its next start joins the cluster of the node at the control address (host:port).
+     * Returns empty, and changes nothing, if it is already a member. Throws like {@link #reset}, or if that node does
+     * not respond.
      */
     Optional<ResetResult> join(String controlAddress, ResetMode mode);
 
     /**
-     * Fetches the members and their addresses from another node, for use at the next start.
-     *
-     * @throws IllegalStateException if the broker is not stopped, or that node does not list this one as a member
+     * Fetches the members and their addresses from another node, for use at the next start. Throws if the broker is not
+     * stopped, or that node does not list this one as a member.
      */
     void updateMembers(String controlAddress);
 
-    /**
-     * Reads the metadata from this node's disk.
-     *
-     * @throws IllegalStateException if the broker is not stopped
-     */
+    /** Reads the metadata from this node's disk. Throws if the broker is not stopped. */
     ClusterImage storedMetadata();
 
     /** Like {@link NodeControl#forceBoot}, but the next start also removes the given node from the cluster. */
     void forgetOffline(NodeName node);
 
-    /**
-     * Renames the node in its stored data, so that the next process can run under the new name.
-     *
-     * @throws IllegalStateException if the node cannot be renamed; the message gives the reason
-     */
+    /** Renames the node in its stored data, for the next process to use. Throws with the reason if it cannot. */
     void rename(NodeName newName);
 
     /**
      * Called when a node that lists this one as a member requests {@link #majorityReport} or {@link #peerReport}.
-     *
-     * @param controlAddress the caller's control address, as host:port; null if not provided
+     * {@code controlAddress} is the caller's host:port, if provided.
      */
     void onPeerRequest(NodeName node, String clusterId, @Nullable String controlAddress);
 
-    /**
-     * Returns the cluster's record of the requesting node.
-     *
-     * @throws IllegalStateException if this node is not serving as part of a majority
-     */
+    /** Returns the cluster's record of the requester. Throws unless this node is serving as part of a majority. */
     MajorityReport majorityReport(NodeName requester);
 
     /** Returns this process's own record of the requesting node. Works in any state. */

@@ -12,26 +12,19 @@ public interface NodeControl {
     /** {@code starting}, {@code running}, {@code paused}, {@code stopping}, {@code leaving} or {@code stopped}. */
     String state();
 
-    /**
-     * Starts the broker, and blocks until it is running.
-     *
-     * @throws IllegalStateException if it cannot start
-     */
+    /** Starts the broker and blocks until it is running. Throws {@link IllegalStateException} if it cannot start. */
     void startBroker();
 
     /** Stops the broker gracefully. The process keeps running. */
     void stopBroker();
 
     /**
-     * Prepares this node to run without the other nodes after its next start. Intended for the sole survivor of a
-     * cluster.
-     *
-     * @throws IllegalStateException if the broker is not stopped, or the preparation fails
+     * Prepares the sole survivor of a cluster to run alone after its next start. Throws {@link IllegalStateException}
+     * if the broker is not stopped, or the preparation fails.
      */
     void forceBoot();
 
     MemberControl memberControl();
 
-    /** The messages that this node has set aside. */
     SetAsideStore setAside();
 }

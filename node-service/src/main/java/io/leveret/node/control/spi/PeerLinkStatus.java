@@ -5,7 +5,6 @@ import java.util.Set;
 
 /** The state of this node's links to the other nodes. Thread-safe. */
 public interface PeerLinkStatus {
-    /** Whether the link is currently connected. */
     boolean isConnected(NodeName peer);
 
     /** Returns the live nodes whose link is flapping, or has been disconnected for longer than a reconnect takes. */
@@ -14,6 +13,6 @@ public interface PeerLinkStatus {
     /** Whether this node has links to a majority of the voters, ignoring brief interruptions. */
     boolean reachesMajority();
 
-    /** Whether a publisher or consumer on this node uses a queue whose leader is on a {@link #brokenPeers} link. */
+    /** Whether a local publisher or consumer uses a queue whose leader is one of the {@link #brokenPeers}. */
     boolean hasAffectedClients();
 }

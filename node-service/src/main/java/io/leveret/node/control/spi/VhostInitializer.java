@@ -17,18 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies this node's configured defaults to a vhost that it creates. They become ordinary definitions, so all nodes
- * agree on them regardless of their own settings. Thread-safe.
- *
- * @param queueType the default queue type; null for classic
+ * agree on them regardless of their own settings. A null {@code queueType} means classic. Thread-safe.
  */
 public record VhostInitializer(@Nullable String queueType, VhostDefaults defaults) {
     private static final int SALT_BYTES = 4;
 
-    /**
-     * Returns the changes to apply after the vhost is created.
-     *
-     * @param userExists tests whether a user already exists, in which case only its permissions are added
-     */
+    /** Returns the changes to apply after the vhost is created. A user who already exists only gets permissions. */
     public List<DefinitionChange> initialChanges(VhostName vhost, Predicate<UserName> userExists, Randomness random) {
         List<DefinitionChange> changes = new ArrayList<>();
         if (queueType != null) {

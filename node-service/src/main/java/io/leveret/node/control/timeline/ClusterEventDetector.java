@@ -76,11 +76,7 @@ final class ClusterEventDetector {
                 || delta.placements().stream().anyMatch(change -> change.before() != null && change.after() != null);
     }
 
-    /**
-     * Processes a command, and returns the events that it completes.
-     *
-     * @param nowMillis the time on a monotonic clock
-     */
+    /** Processes a command, and returns the events that it completes. {@code nowMillis} is monotonic. */
     List<Event> onCommand(AppliedCommand command, long nowMillis) {
         // Ignore commands replayed while catching up after a start or a partition, because their real time is unknown.
         if (!isRunningIn(command.before()) && !isRunningIn(command.after())) {
@@ -206,8 +202,7 @@ final class ClusterEventDetector {
                 effects.computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
-            // Wait for all abandoned replicas: a former mirror is merged immediately, but the messages may be on the
-            // former leader.
+            // Wait for all abandoned replicas: a former mirror merges first, but the old leader may have the messages.
             if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
                 effects.computeIfAbsent(new Key(ClusterEvent.MERGE, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.MERGED);

@@ -164,7 +164,7 @@ public final class Timeline implements AutoCloseable {
         }
     }
 
-    /** Runs on the thread that applies the metadata. */
+    /** Called on the thread that applies the metadata. */
     private final class MetadataObserver implements MetadataListener {
         private ClusterImage previousImage = store.cluster();
 

@@ -21,9 +21,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Persists the timeline log: see docs/internals/formats.md. Other nodes have the same entries, so corrupt lines are
- * skipped, and failed writes are retried. Blocking, and not thread-safe. Bound: {@link #MAX_BYTES} on disk, plus one
- * page.
+ * Persists the timeline: see docs/internals/formats.md. Other nodes have copies, so corrupt lines are skipped. Failed
+ * writes are retried. Blocking, and not thread-safe. Bound: {@link #MAX_BYTES} on disk, plus one page.
  */
 final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);

@@ -61,11 +61,7 @@ public final class ClusterView {
         this.peers = peers;
     }
 
-    /**
-     * Selects the queues and metric history to report.
-     *
-     * @param windows the history window for each metric group whose samples are requested
-     */
+    /** Selects the queues to report and, for each metric group, the window of history samples. */
     public record Selection(
             @Nullable VhostName vhost, @Nullable QueueName queue, Map<Window.Figures, Window> windows) {
         public static final Selection ALL = new Selection(null, null);
@@ -77,10 +73,7 @@ public final class ClusterView {
         /** Each sample contains about twelve values, so this many produce a response of about 25 MB. */
         private static final int MAX_LISTED_SAMPLES = 50_000;
 
-        /**
-         * Like {@link #withSamples(ControlRequest)}, but drops windows that would make a list of this many objects too
-         * large.
-         */
+        /** Like {@link #withSamples(ControlRequest)}, but drops windows too large for this many objects. */
         public Selection withSamples(ControlRequest request, int objectCount) {
             Map<Window.Figures, Window> allowed =
                     new HashMap<>(withSamples(request).windows());
@@ -142,7 +135,6 @@ public final class ClusterView {
         }
     }
 
-    /** Returns the policy matcher for a vhost. */
     public static PolicyMatcher policyMatcher(ClusterImage image, VhostName vhost) {
         return new PolicyMatcher(
                 image.definitions().policies(vhost).values(),
@@ -223,11 +215,7 @@ public final class ClusterView {
         return gather(localReport(parts, selection), node -> fetchReport(node, parts, selection));
     }
 
-    /**
-     * Posts a query to all live nodes and collects the responses, omitting nodes that do not respond.
-     *
-     * @param local this node's own response
-     */
+    /** Posts a query to the other live nodes, and returns their responses and {@code local}. Omits failures. */
     public <T> List<T> queryAll(CompletableFuture<T> local, String path, Object request, Class<T> type) {
         byte[] body = Json.toBytes(request);
         return gather(local, node -> query(node, "POST", path, body, bytes -> Json.MAPPER.readValue(bytes, type)));
@@ -309,10 +297,7 @@ public final class ClusterView {
         return context.store().cluster().otherLiveNodes(context.store().localNode());
     }
 
-    /**
-     * Returns the local items, followed by those that the other nodes list at the path. Nodes that time out are
-     * omitted.
-     */
+    /** Returns the local items, then those that the other nodes list at the path. Omits nodes that time out. */
     public <T> List<T> collectAll(Collection<T> local, String path, Class<T> type) {
         List<T> items = new ArrayList<>(local);
         for (JsonNode response : tryGetAll(otherLiveNodes(), path).values()) {

@@ -39,11 +39,7 @@ public record ConnectivityReader(ClusterView cluster, ClusterImage image) {
         return fromReports(reports());
     }
 
-    /**
-     * Builds the connectivity from reports. Either end may report a broken link. Releases before 1.2.0 report none.
-     *
-     * @param reports the reports of all nodes that responded
-     */
+    /** Builds the connectivity from reports. Either end may report a broken link; releases before 1.2.0 never do. */
     public Connectivity fromReports(List<NodeReport> reports) {
         return combine(reports, new TreeMap<>());
     }

@@ -17,9 +17,7 @@ import java.util.TreeMap;
 public final class PolicyUsages {
     private final Map<String, PolicyDefinition> policies;
 
-    /**
-     * The number of queues for each distinct list of matching policies. The first policy in a list is the one applied.
-     */
+    /** Number of queues for each distinct list of matching policies. The first in a list is the one applied. */
     private final Map<List<String>, Integer> counts = new HashMap<>();
 
     /** @param policies the policies or operator policies, by name; both follow the same precedence rules */

@@ -34,10 +34,7 @@ public final class QueueGroups {
             Map<NodeName, MirrorProgress> progress,
             Map<String, QueueFault> faults) {}
 
-    /**
-     * A queue's flags and argument names. Most argument values are excluded, because each queue may have its own
-     * dead-letter routing key.
-     */
+    /** Flags and argument names. Most values are omitted, since each queue may have its own dead-letter key. */
     private record Flags(
             QueueKind kind,
             boolean isDurable,

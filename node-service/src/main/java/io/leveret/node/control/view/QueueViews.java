@@ -149,9 +149,7 @@ public final class QueueViews {
                 .toList();
     }
 
-    /**
-     * Returns the leader's node or, if there is no leader, the node of the oldest replica that holds the whole queue.
-     */
+    /** Returns the leader's node or, without a leader, that of the oldest replica that holds the whole queue. */
     private static @Nullable String currentOrLastLeader(@Nullable QueuePlacement placement) {
         if (placement == null) {
             return null;

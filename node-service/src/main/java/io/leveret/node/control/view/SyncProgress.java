@@ -72,7 +72,7 @@ public final class SyncProgress {
         return false;
     }
 
-    /** The progress of the mirrors of queues that this node leads. */
+    /** Returns the progress of the mirrors of the queues that this node leads. */
     public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
         NodeName self = cluster.context().store().localNode();
         Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> pending = new LinkedHashMap<>();

@@ -119,10 +119,7 @@ public final class Totals {
         return sum;
     }
 
-    /**
-     * Sums the queues, channels and consumers of the visible vhosts. As in RabbitMQ, only the user's own connections
-     * and channels are counted.
-     */
+    /** Sums the visible vhosts. As in RabbitMQ, only the user's own connections and channels are counted. */
     public static NodeTotals visibleTo(String user, Predicate<String> isVisible, List<NodeReport> reports) {
         List<QueueReport> queues = flatten(reports, NodeReport::queues)
                 .filter(queue -> isVisible.test(queue.vhost()))
@@ -161,7 +158,6 @@ public final class Totals {
                 a.unackedRate().plus(b.unackedRate()));
     }
 
-    /** Sums the message counts of the queues. */
     public static QueueTotals queueTotals(List<QueueReport> queues) {
         List<QueueFigures> queueStats =
                 queues.stream().map(QueueReport::figures).toList();

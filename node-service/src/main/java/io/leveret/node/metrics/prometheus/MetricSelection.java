@@ -5,11 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The metrics and the output form that a scrape request selects.
- *
- * @param vhosts empty for all vhosts
- */
+/** The metrics and the output form that a scrape request selects. An empty {@code vhosts} selects all vhosts. */
 record MetricSelection(Form form, Set<MetricFamily> families, Set<String> vhosts) {
     static final MetricSelection SUMS = new MetricSelection(Form.SUMS, Set.of(MetricFamily.values()), Set.of());
     static final MetricSelection PER_OBJECT =

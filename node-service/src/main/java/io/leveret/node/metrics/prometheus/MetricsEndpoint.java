@@ -18,7 +18,7 @@ public record MetricsEndpoint(
         boolean isPerObject,
         @Nullable TlsFiles tls,
         List<String> tlsVersions) {
-    /** The protocol name that is shown in listener listings. */
+    /** The protocol name shown in the list of listeners. */
     public String protocol() {
         return tls == null ? "http/prometheus" : "https/prometheus";
     }

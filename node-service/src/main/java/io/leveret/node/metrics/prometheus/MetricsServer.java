@@ -36,10 +36,8 @@ public final class MetricsServer implements AutoCloseable {
     private final JvmMetrics jvmMetrics = new JvmMetrics();
 
     /**
-     * Opens the ports.
+     * Opens the ports. The suppliers are empty while the broker is not running, or the count is unknown.
      *
-     * @param brokerMetrics supplies the broker's metrics while it is running
-     * @param setAsideCount supplies the number of messages that the node has set aside, if known
      * @throws IllegalStateException if a port is in use, or a certificate is unusable
      */
     public MetricsServer(

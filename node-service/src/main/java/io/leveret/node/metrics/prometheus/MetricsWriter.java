@@ -137,7 +137,7 @@ final class MetricsWriter {
         }
 
         private Section counter(String name, String help, Map<Labels, Double> series) {
-            // The writer appends the suffix.
+            // Prometheus's text writer appends the suffix itself.
             CounterSnapshot.Builder metric = CounterSnapshot.builder()
                     .name(exportedName(name).replaceFirst("_total$", ""))
                     .help(help);

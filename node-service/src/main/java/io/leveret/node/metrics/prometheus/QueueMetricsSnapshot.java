@@ -5,11 +5,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 
-/**
- * A snapshot of a queue that this node leads, taken for a scrape.
- *
- * @param consumerCapacity the fraction of time in which no message was waiting for a consumer
- */
+/** A snapshot of a locally led queue. The consumer capacity is the fraction of time in which no message waited. */
 record QueueMetricsSnapshot(
         QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {
     String vhost() {

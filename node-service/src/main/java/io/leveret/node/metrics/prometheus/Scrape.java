@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The statistics collected from the event loops for one request, limited to the selected vhosts.
- *
- * @param abandoned the number of messages on each abandoned replica of this node
+ * The statistics collected from the event loops for one request, limited to the selected vhosts. {@code abandoned}
+ * holds the number of messages on each abandoned replica of this node.
  */
 record Scrape(
         ClusterImage image,

@@ -16,7 +16,6 @@ final class ActiveAlarms {
 
     private final Map<NodeName, Integer> byNode = new HashMap<>();
 
-    /** Sets or clears one alarm of a node. */
     void update(NodeName node, int alarm, boolean isActive) {
         int before = alarmsOf(node);
         set(node, isActive ? before | alarm : before & ~alarm);

@@ -26,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * does not respond in time counts as zero, because its clients are about to lose their connections.
  */
 public final class ClusterUsage implements RemoteUsageProvider {
-    /**
-     * A link that is silent for longer is closed, which fails the request. Opening a connection may block this long.
-     */
+    /** A link that is silent for longer is closed, which fails the request. Opening a connection may wait this long. */
     private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final Supplier<List<NodeName>> otherNodes;

@@ -16,8 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Closes connections whose vhost, user or exclusive queues have been deleted, and those of a vhost that becomes
- * passive.
+ * Closes connections whose vhost, user or exclusive queues were deleted, or whose vhost becomes passive.
  *
  * <p>The cluster deletes the exclusive queues of a node that it records as down. If the node was only partitioned, its
  * clients are still connected and would wait for messages from queues that no longer exist. The same applies to clients

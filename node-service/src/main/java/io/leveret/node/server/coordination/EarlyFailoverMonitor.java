@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets synchronised mirrors take over the queues of an unresponsive node, long before it is recorded as down.
- * {@link UnresponsiveNodeDetector} makes the decision. Runs on every node, but acts only on the Raft leader. Owned by
- * the executor, and stops with it.
+ * Lets in-sync mirrors take over the queues of an unresponsive node long before it is recorded as down, as decided by
+ * {@link UnresponsiveNodeDetector}. Acts only on the Raft leader. Owned by the executor, and stops with it.
  */
 public final class EarlyFailoverMonitor {
 

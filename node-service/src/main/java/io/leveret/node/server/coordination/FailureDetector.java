@@ -31,9 +31,8 @@ public final class FailureDetector implements Liveness, PeerListener, Membership
     private volatile @Nullable Membership membership;
 
     /**
-     * Must be created before the first call to {@link PeerTransport#setMembers}.
-     *
-     * @param isSilent whether a node has not responded to Raft for net_ticktime
+     * Must be created before the first call to {@link PeerTransport#setMembers}. {@code isSilent} tests whether a node
+     * has not responded to Raft for net_ticktime.
      */
     public FailureDetector(PeerTransport transport, Predicate<NodeName> isSilent) {
         this.isSilent = isSilent;

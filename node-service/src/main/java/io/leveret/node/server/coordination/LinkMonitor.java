@@ -18,9 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Periodically samples this node's links. A link counts as broken only while both of its nodes are live, so a restart
- * raises no alarm. Sampling runs on the executor and stops with it; the results may be read from any thread. Bound: one
- * entry per node.
+ * Periodically samples this node's links on the executor, until that stops. A link counts as broken only while both of
+ * its nodes are live, so a restart raises no alarm. Reads are thread-safe. Bound: one entry per node.
  */
 public final class LinkMonitor implements PeerLinkStatus {
     /** Long enough to ignore a connection reset, which is repaired much faster. */

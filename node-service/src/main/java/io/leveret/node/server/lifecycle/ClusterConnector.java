@@ -25,9 +25,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
 /**
- * Connects a starting broker to the other nodes: Raft, links and membership. Blocking, and not thread-safe.
- *
- * @param closeStack collects the components that are started, so that they can be closed later
+ * Connects a starting broker to the other nodes: Raft, links and membership. The components that it starts are added to
+ * {@code closeStack}. Blocking, and not thread-safe.
  */
 public record ClusterConnector(
         ComponentSettings settings,
@@ -55,8 +54,7 @@ public record ClusterConnector(
                         new RestartReason("its metadata contradicts that of " + peers, null, true)));
         transport.addListener(new RaftPeerListener(store));
 
-        // Start Raft before the links: a peer that sees a new link calls this node's Raft immediately, and backs off on
-        // failure.
+        // Start Raft before the links: a peer that sees a new link calls Raft immediately, and backs off on failure.
         CompletionStage<?> caughtUp = store.start().whenComplete((done, failure) -> {
             if (failure instanceof BootCheck.BootTooLowException) {
                 restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));

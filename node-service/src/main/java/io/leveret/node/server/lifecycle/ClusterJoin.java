@@ -37,9 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a node's cluster before its broker starts, and stores it as the roster. This class queries the peers and DNS,
- * and {@link ClusterSearch} makes the decision. Blocking, and not thread-safe except for {@link #discoveryResponse} and
- * {@link #waitReason()}.
+ * Finds a node's cluster before its broker starts, and stores the roster. Queries peers and DNS; {@link ClusterSearch}
+ * decides. Blocking, and not thread-safe except for {@link #discoveryResponse} and {@link #waitReason()}.
  */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
@@ -157,9 +156,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Records this node as the owner of the data directory.
-     *
-     * @throws IOException if the directory belongs to another node, or is a copy of a running node's directory
+     * Records this node as the owner of the data directory. Throws if the directory belongs to another node, or is a
+     * copy of a running node's directory.
      */
     public void claimDataDirectory() throws IOException {
 
@@ -237,10 +235,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Checks that no other process is running under this node's name. The probe goes through the other members, because
-     * on a cloned machine the host name resolves to the clone.
-     *
-     * @throws IOException if another process responds under this node's name
+     * Throws if another process is running under this node's name. The probe goes through the other members, because on
+     * a cloned machine the host name resolves to the clone.
      */
     void checkNoDuplicateNode(Roster roster) throws IOException {
         isCheckingForDuplicate = true;
@@ -319,9 +315,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Fetches another node's roster. Retries until the timeout, because scripts start all nodes concurrently.
+     * Fetches the roster of the node at host:port, retrying until the timeout, as scripts start all nodes concurrently.
      *
-     * @param controlAddress the node's control address, as host:port
      * @throws IllegalStateException if the node reports no cluster in time, or would be unable to reach this node
      */
     public Roster fetchRoster(String controlAddress, Duration timeout) {
@@ -371,10 +366,8 @@ public final class ClusterJoin {
     }
 
     /**
-     * Returns a warning if the other nodes cannot reach this one because it listens on loopback. This is not an error,
-     * because a sidecar may forward to loopback.
-     *
-     * @param controlAddresses the control addresses of the other nodes, as host:port
+     * Returns a warning if the nodes at these host:port addresses cannot reach this one, because it listens on
+     * loopback. This is not an error, since a sidecar may forward to loopback.
      */
     private Optional<String> reachabilityWarning(Stream<String> controlAddresses) {
         if (!isLoopback(config.clusterInterface())) {
@@ -444,11 +437,7 @@ public final class ClusterJoin {
         return finder;
     }
 
-    /**
-     * Logs the reason for waiting, and sleeps briefly.
-     *
-     * @throws IllegalStateException if the broker is being stopped
-     */
+    /** Logs the reason for waiting, and sleeps briefly. Throws if the broker is being stopped. */
     void logAndSleep(List<String> problems) {
         String line = String.join("; ", problems);
         if (!line.equals(waitReason)) {

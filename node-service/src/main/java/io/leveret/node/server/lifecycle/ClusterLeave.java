@@ -70,10 +70,8 @@ public final class ClusterLeave {
     }
 
     /**
-     * Leaves the cluster, and blocks until no other node depends on this one.
-     *
-     * @return the unmirrored queues that the cluster has lost, or an empty Optional if the caller must retry
-     * @throws IllegalStateException on timeout, with the reason why the node could not leave
+     * Leaves the cluster, and blocks until no other node depends on this one. Returns the unmirrored queues that the
+     * cluster has lost, or an empty Optional if the caller must retry. On timeout, throws with the reason.
      */
     public Optional<List<QueueName>> run(StartupStep start, Duration timeout) throws IOException, InterruptedException {
         CompletableFuture<?> removed = store.voterRemoval().expectRemoval().toCompletableFuture();

@@ -99,7 +99,7 @@ public final class ClusterRestartDetector {
 
     private void deleteExchanges(ClusterImage image, Map<NodeName, Long> exitedBoots) {
         if (!new FeatureFlags(image).isEnabled(Feature.TRANSIENT_EXCHANGES)) {
-            // Without the flag, the rule of earlier releases applies, and deletes them as the nodes come up.
+            // Without the flag, the exchanges are deleted as the nodes come up, as in earlier releases.
             result.complete(true);
             return;
         }

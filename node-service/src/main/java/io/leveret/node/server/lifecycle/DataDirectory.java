@@ -23,19 +23,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A broker's data directory, which this process owns either permanently or for the duration of a lease.
- *
- * @param lease null if the node has no standby
- */
+/** A broker's data directory, owned while the lease is held. Without a standby, the lease is null. */
 public record DataDirectory(Path path, @Nullable Lease lease) {
     private static final String JOURNAL_DIR = "journal";
 
-    /**
-     * Locks the directory against other processes on this machine. Closing the result also releases the lease.
-     *
-     * @throws IOException if another process is using the directory
-     */
+    /** Locks the directory, or throws if another local process uses it. Closing the result also releases the lease. */
     public AutoCloseable lock() throws IOException {
         Lease currentLease = lease;
         if (currentLease == null) {
@@ -65,7 +57,6 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         return DirectoryLock.acquire(path);
     }
 
-    /** An operation on the files of a stopped broker. */
     @FunctionalInterface
     public interface IoCallable<T> {
         T run() throws IOException;
@@ -81,7 +72,6 @@ public record DataDirectory(Path path, @Nullable Lease lease) {
         }
     }
 
-    /** Like {@link IoCallable}, but without a result. */
     @FunctionalInterface
     public interface IoRunnable {
         void run() throws IOException;

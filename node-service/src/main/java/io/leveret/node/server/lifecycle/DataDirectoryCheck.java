@@ -220,11 +220,7 @@ public final class DataDirectoryCheck {
         }
     }
 
-    /**
-     * See {@code MemberControl.onPeerRequest}.
-     *
-     * @return whether the broker must stop serving
-     */
+    /** Handles a peer's request, and returns whether the broker must stop. See {@code MemberControl.onPeerRequest}. */
     public boolean onPeerContact(NodeName node, String clusterId, @Nullable String controlAddress) throws IOException {
         Roster local = clusterJoin.storedRoster().orElse(null);
         if (local == null) {

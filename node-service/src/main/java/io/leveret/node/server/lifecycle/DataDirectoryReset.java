@@ -71,11 +71,7 @@ public final class DataDirectoryReset {
                 : StoredMetadata.readIncludingDeleted(metadataSettings());
     }
 
-    /**
-     * Empties the directory on an operator's command.
-     *
-     * @param previous the stored metadata from before the node left its cluster
-     */
+    /** Empties the directory on an operator's command, given the metadata from before the node left its cluster. */
     public List<SetAsideQueue> reset(MemberControl.ResetMode mode, StoredMetadata previous) throws IOException {
         List<SetAsideQueue> queues = mode == MemberControl.ResetMode.SAVING
                 ? setAsideReplicas(
@@ -89,9 +85,8 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Sets all messages aside, so that the next start joins the given cluster as an empty node.
-     *
-     * @param known supplies queue names that the stored metadata may have lost
+     * Sets all messages aside, so that the next start joins the given cluster as an empty node. {@code known} supplies
+     * queue names that the stored metadata may have lost.
      */
     void resetAndRejoin(Roster cluster, StoredMetadata known, String reason) throws IOException {
         StoredMetadata metadata = known.image().isFormed()
@@ -135,10 +130,8 @@ public final class DataDirectoryReset {
     }
 
     /**
-     * Prepares the data directory for a broker restart.
-     *
-     * @param known see {@link #resetAndRejoin}
-     * @param counts the number of messages in each journal stream
+     * Prepares the data directory for a broker restart, given the number of messages in each journal stream. See
+     * {@link #resetAndRejoin} for {@code known}.
      */
     public void prepareRestart(RestartReason reason, StoredMetadata known, Map<Long, Long> counts) throws IOException {
         MajorityReport survivor = reason.survivor();

@@ -212,8 +212,7 @@ public final class ForceBootMonitor implements MajorityListener, AutoCloseable {
                     .filter(report -> report.generation() > localGeneration)
                     .max(Comparator.comparingInt(MajorityReport::generation)
                             .thenComparingInt(report -> report.formerCopies().size()))
-                    // A node that was already up rediscovers the survivor at its next start, after recounting its
-                    // messages.
+                    // A node that was already up finds the survivor again at its next start, after a message recount.
                     .ifPresent(survivor -> leftBehind.complete(new RestartReason(
                             survivor.node() + " went on without this node after force_boot",
                             report == null ? survivor : null,

@@ -46,11 +46,7 @@ final class ForcedStart {
         this.aborted = aborted;
     }
 
-    /**
-     * Starts the replicas, by force if force_boot was requested.
-     *
-     * @param nodeUp blocks until the metadata records this node as up
-     */
+    /** Starts the replicas, by force after a force_boot. {@code nodeUp} blocks until this node is recorded as up. */
     void run(ClusterLeave.StartupStep nodeUp, RecoveredMessageCounts recoveredCounts)
             throws IOException, InterruptedException, ExecutionException {
         List<NodeName> nodesToForget = settings.readState().forcedBootRemovals();

@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements maintenance mode on this node. While the node is draining, it refuses new clients, and closes existing
- * connections at a limited rate. The placement controller moves the leaders away, and this class requests them back
- * when the node is revived. Owned by its executor.
+ * Implements maintenance mode: a draining node refuses new clients, and closes connections at a limited rate. The
+ * placement controller moves its leaders away, and this class requests them back on revival. Owned by its executor.
  */
 public final class Maintenance implements MetadataListener {
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);

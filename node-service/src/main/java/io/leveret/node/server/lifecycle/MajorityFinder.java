@@ -37,10 +37,8 @@ public final class MajorityFinder {
     }
 
     /**
-     * Queries all members except this node and the excluded ones. Completes within a few seconds, and never fails.
-     *
-     * @param isSufficient a response that matches becomes the whole result, which avoids waiting for hosts that are
-     *     down
+     * Queries all members except this node and the excluded ones. Completes within a few seconds, and never fails. A
+     * response that matches {@code isSufficient} becomes the whole result, to avoid waiting for hosts that are down.
      */
     public CompletableFuture<List<MajorityReport>> query(
             Roster roster, Set<NodeName> excluded, Predicate<MajorityReport> isSufficient) {

@@ -97,8 +97,7 @@ public final class MemberCommands implements MemberControl {
     public void forceBoot() {
         host.runWhileStopped(() -> {
             Optional<Roster> localRoster = clusterJoin.storedRoster();
-            // If another cluster claims this node, only reject the claim. The node's own cluster may have other
-            // members, so it is not force-booted.
+            // If another cluster claims this node, only reject the claim, as its own cluster may have other members.
             if (localRoster.isEmpty() || !clusterJoin.files().rejectClaim(localRoster.get())) {
                 prepareForceBoot(Set.of());
             }

@@ -30,10 +30,7 @@ public final class MemberStatus {
     private final RaftRoles roles;
     private final Map<NodeName, String> controlAddresses = new TreeMap<>();
 
-    /**
-     * @param roster null while the node belongs to no cluster
-     * @param store null while the process has no broker
-     */
+    /** The roster is null while the node belongs to no cluster, and the store while the process has no broker. */
     public MemberStatus(NodeConfig config, @Nullable Roster roster, @Nullable RatisMetadataStore store) {
         this.config = config;
         this.roster = roster;
@@ -47,7 +44,7 @@ public final class MemberStatus {
         members.forEach(address -> controlAddresses.put(address.name(), address.control()));
     }
 
-    /** @param discoveryReason the reason why the node has not found a cluster yet */
+    /** @param discoveryReason why the node has not found a cluster yet */
     public KnownMembers knownMembers(String state, String version, String discoveryReason) {
         NodeName name = config.nodeName();
         MemberView self = new MemberView(

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reason for an automatic broker restart.
  *
- * @param survivor the force-booted node that this node must rejoin, or null if the data directory needs no preparation
- *     for that
+ * @param survivor the force-booted node to rejoin, or null if the data directory needs no preparation for a rejoin
  * @param isOutvoted whether this node's metadata contradicts that of its cluster
  */
 public record RestartReason(String description, @Nullable MajorityReport survivor, boolean isOutvoted) {

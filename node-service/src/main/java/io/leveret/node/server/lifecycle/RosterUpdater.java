@@ -29,10 +29,8 @@ final class RosterUpdater implements AutoCloseable {
     private @Nullable Roster storedRoster;
 
     /**
-     * Starts the updater.
-     *
-     * @param store must have caught up, and contain this node's address
-     * @param listener receives the initial roster and every change
+     * Starts the updater. The store must have caught up, and contain this node's address. The listener receives the
+     * initial roster and every change.
      */
     RosterUpdater(
             MetadataStore store,

@@ -11,11 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for a startup step. There is no timeout, because other nodes may be down for a long time, so it logs
- * periodically instead.
- *
- * @param aborted aborts the wait when it completes exceptionally
- * @param interval the time between log lines
+ * Waits for a startup step, unless {@code aborted} completes exceptionally. Other nodes may be down for a long time, so
+ * it logs once per {@code interval} instead of timing out.
  */
 public record StartupWaiter(CompletableFuture<?> aborted, Duration interval) {
     private static final Logger LOG = LoggerFactory.getLogger(StartupWaiter.class);

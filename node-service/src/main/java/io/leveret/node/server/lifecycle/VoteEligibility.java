@@ -21,11 +21,8 @@ enum VoteEligibility {
     UNDECIDED;
 
     /**
-     * Combines the peers' reports into one verdict.
-     *
-     * @param reports the reports of the peers that have metadata of this cluster
-     * @param generation the cluster generation of the local data directory
-     * @param voters the number of voters in the local log, including this node
+     * Combines the reports of the peers that have metadata of this cluster into one verdict. The generation and the
+     * voter count, which includes this node, come from the local data directory.
      */
     static VoteEligibility of(
             Collection<PeerStartupReport> reports, int generation, ProgressMark progress, int voters) {
@@ -46,8 +43,7 @@ enum VoteEligibility {
         if (isServing && !peer.isMember() && peer.generation() >= generation) {
             return FORGOTTEN;
         }
-        // Across generations, {@link ForceBootMonitor} decides who rejoins. A member loses its vote when an empty node
-        // replaces it.
+        // Across generations, ForceBootMonitor decides who rejoins. A member replaced by an empty node has no vote.
         if (peer.generation() == generation
                 && (peer.seen().compareTo(progress) > 0 || (isServing && !peer.isVoter()))) {
             return STALE;

@@ -1,7 +1,4 @@
-/**
- * Node lifecycle: joining, leaving, force_boot, draining and stopping. The entry point for joining is
- * {@link io.leveret.node.server.lifecycle.ClusterJoin}.
- */
+/** Node lifecycle: joining (start at {@code ClusterJoin}), leaving, force_boot, draining and stopping. */
 @NullMarked
 package io.leveret.node.server.lifecycle;
 

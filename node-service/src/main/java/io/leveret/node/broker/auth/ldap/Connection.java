@@ -30,10 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Connection implements Directory {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /**
-     * Result codes that indicate an outage, because they are not specific to a user or entry. A client could provoke
-     * any other code, so those must not count as an outage.
-     */
+    /** Result codes that indicate an outage. Others can depend on the user or entry, so clients can provoke them. */
     private static final Set<ResultCode> OUTAGE_CODES = Set.of(
             ResultCode.BUSY,
             ResultCode.UNAVAILABLE,
@@ -143,10 +140,7 @@ final class Connection implements Directory {
         return new RejectedException(formatResult(e), e.getResultCode().equals(ResultCode.INVALID_CREDENTIALS));
     }
 
-    /**
-     * Converts an exception to a server failure. Describes the cause itself, because the library's messages include the
-     * request and the library version.
-     */
+    /** Describes the cause itself, because the library's messages include the request and the library version. */
     ServerFailedException toServerFailure(Exception error) {
         IOException ioCause = null;
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
@@ -166,10 +160,7 @@ final class Connection implements Directory {
                 : Causes.describe(cause == null ? error : cause);
     }
 
-    /**
-     * Formats the result code with its diagnostic message, which is the only way to distinguish a locked Active
-     * Directory account from a wrong password.
-     */
+    /** Adds the diagnostic message, which alone distinguishes a locked Active Directory account from a bad password. */
     private static String formatResult(LDAPException e) {
         String detail = ResultCode.isClientSideResultCode(e.getResultCode()) ? null : e.getDiagnosticMessage();
         return e.getResultCode().getName()

@@ -17,9 +17,6 @@ interface Directory {
     /** Returns the entries whose attribute has any of the given values. */
     SearchMatches search(String base, Depth depth, String attribute, List<String> values) throws RejectedException;
 
-    /**
-     * Returns the attribute's values from the first entry that has it, keyed by the server's spelling of its name.
-     * Empty if no entry has the attribute.
-     */
+    /** Returns the attribute's values from the first entry that has it, if any, keyed by the server's spelling. */
     Map<String, List<String>> read(String dn, Depth depth, String attribute) throws RejectedException;
 }

@@ -73,10 +73,7 @@ final class LdapBackend implements AuthBackend {
         return CompletableFuture.completedFuture(new LoginResult.Refused(reason));
     }
 
-    /**
-     * @param expandedDn the expansion of {@code user_dn_pattern}
-     * @param identity the user, or the query account if the user was authenticated by a certificate
-     */
+    /** One login, with its expanded {@code user_dn_pattern}. A certificate login binds as the query account. */
     private record LoginAttempt(String user, String expandedDn, Identity identity, Consumer<String> notes) {}
 
     private CompletionStage<LoginResult> logIn(LoginAttempt login) {

@@ -5,11 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The groups that contain a user, directly or through other groups.
- *
- * @param isComplete false if the search was cut short by a limit
- */
+/** The groups that contain a user, directly or through other groups. Incomplete if the search hit a limit. */
 record NestedGroups(Set<String> dns, boolean isComplete) {
     static final int MAX_LEVELS = 16;
     static final int MAX_GROUPS = 2_000;

@@ -16,9 +16,8 @@ public final class Queries {
     private final @Nullable String groupBase;
 
     /**
-     * Parses the Erlang source of each setting.
+     * Parses each setting's Erlang source. {@code groupBase} is the base DN for searches of nested groups.
      *
-     * @param groupBase the base DN for searches of nested groups
      * @throws IllegalArgumentException if a query is invalid; the message names the setting and the term
      */
     public Queries(String vhost, String resource, String topic, String tags, @Nullable String groupBase) {

@@ -17,11 +17,7 @@ final class QueryContext {
     private final Consumer<String> notes;
     private final Map<NestedGroups.Search, NestedGroups> groupCache = new HashMap<>();
 
-    /**
-     * The values of a string or attribute operand.
-     *
-     * @param failure null if the operand was resolved, even if the entry has no values
-     */
+    /** The values of a string or attribute operand. The failure is null if it was resolved, even to no values. */
     record Resolved(List<String> values, @Nullable Outcome failure) {}
 
     private interface Lookup {

@@ -123,8 +123,7 @@ final class ServerPool implements AutoCloseable {
                 } catch (ServerFailedException e) {
                     failures.put(server, server + ": " + e.getMessage());
                     server.closeIdle();
-                    // An idle connection may be stale, so retry with a new one. After a timeout, try the other servers
-                    // first.
+                    // An idle connection may be stale, so retry with a new one. On a timeout, try other servers first.
                     boolean mayBeStale = idle != null && retried.add(server);
                     if (mayBeStale && !e.isTimeout()) {
                         untried.addFirst(server);
@@ -193,7 +192,7 @@ final class ServerPool implements AutoCloseable {
         }
     }
 
-    /** Returns whether the time is at least {@code age} away from now, also if the clock was set back. */
+    /** Returns whether the time is at least {@code age} away from now, in either direction, as clocks can go back. */
     private boolean isOlderThan(long time, Duration age) {
         return Math.abs(clock.getAsLong() - time) >= age.toMillis();
     }
@@ -210,10 +209,7 @@ final class ServerPool implements AutoCloseable {
             this.host = host;
         }
 
-        /**
-         * Takes an idle connection that is bound as the given identity, or else one that is not bound as a service
-         * account. Returns null if there is none.
-         */
+        /** Takes an idle connection bound as this identity, or else any without a service account. Null if none. */
         synchronized @Nullable PooledConnection acquire(Identity identity) {
             PooledConnection chosen = null;
             for (PooledConnection pooled : idle) {

@@ -7,10 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A pattern with variables. Their values are escaped, so they cannot inject a DN component, a regex operator or another
- * variable. Deterministic.
- */
+/** A pattern with variables, whose values are escaped to prevent DN, regex or variable injection. Deterministic. */
 public final class Template {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([A-Za-z_][\\w.]*)}");
     private static final String SPECIAL_IN_DN = "\"+,;<=>\\";
@@ -41,11 +38,7 @@ public final class Template {
         literals.add(source.substring(end));
     }
 
-    /**
-     * Creates a pattern that maps a login name to a DN.
-     *
-     * @throws IllegalArgumentException if it contains a variable that has no value before the login
-     */
+    /** Creates a pattern that maps a login name to a DN. Rejects variables that have no value before the login. */
     public static Template ofLogin(String source) {
         Template template = new Template(source);
         for (Variable variable : template.variables) {

@@ -16,15 +16,9 @@ public interface BodyReader {
     /** A message to read, and its current position in the journal. */
     record Request(MessageId id, long position) {}
 
-    /** Callback for the result of a read. */
     @FunctionalInterface
     interface BodyCallback {
-        /**
-         * Called once for each {@link #read}.
-         *
-         * @param messages one per request, in order; null if the record has moved and must be requested again at its
-         *     new position
-         */
+        /** Called once per read, with the messages in request order. Null means a moved record: read it again. */
         void onRead(List<@Nullable Message> messages);
     }
 }

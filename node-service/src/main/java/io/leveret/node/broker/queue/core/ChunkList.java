@@ -100,11 +100,7 @@ final class ChunkList {
         return chunk.epoch < epoch || (chunk.epoch == epoch && chunk.firstIndex() <= index);
     }
 
-    /**
-     * Advances the cursor to the first live (or ready) message at or after its position.
-     *
-     * @return false if there is none, in which case the cursor is left at the end
-     */
+    /** Advances the cursor to the first live (or ready) message at or after it. Returns false at the end. */
     boolean find(MessageCursor cursor, boolean readyOnly) {
         if (head == end) {
             return false;
@@ -157,11 +153,7 @@ final class ChunkList {
         cursor.expectedModCount = modCount;
     }
 
-    /**
-     * Stores the message in an existing or new slot.
-     *
-     * @return its chunk, or null if the message is already present
-     */
+    /** Stores the message in an existing or new slot. Returns its chunk, or null if it is already present. */
     @Nullable
     LiveChunk insert(LiveMessage entry) {
         long epoch = entry.id().epoch();
@@ -237,11 +229,7 @@ final class ChunkList {
         return chunk;
     }
 
-    /**
-     * Inserts a chunk before the one at the given position.
-     *
-     * @return the position of the inserted chunk
-     */
+    /** Inserts a chunk before the one at the given position, and returns the new chunk's position. */
     private int insertChunk(int position, LiveChunk chunk) {
         if (position == end && head < end && end < array.length) {
             array[end++] = chunk;
@@ -278,11 +266,7 @@ final class ChunkList {
         end = newHead + size;
     }
 
-    /**
-     * Removes the chunk if it is empty, or compacts it if most of its messages have been removed.
-     *
-     * @return the position of the next chunk
-     */
+    /** Removes the chunk if it is empty, or compacts it if it is sparse. Returns the position of the next chunk. */
     int removeOrCompact(int position) {
         LiveChunk chunk = array[position];
         if (chunk.liveCount == 0) {

@@ -36,11 +36,7 @@ final class ConsumerRegistry {
         return scheduler;
     }
 
-    /**
-     * Checks whether a new subscription is allowed.
-     *
-     * @throws SubscriptionRefusedException if this or another consumer is exclusive
-     */
+    /** Throws {@link SubscriptionRefusedException} if the new subscription would violate exclusivity. */
     void checkExclusivity(SubscriptionOptions options) {
         if (options.isPassive()) {
             return;
@@ -65,11 +61,7 @@ final class ConsumerRegistry {
         }
     }
 
-    /**
-     * Stops deliveries to the subscription.
-     *
-     * @return whether it was the last consumer
-     */
+    /** Stops deliveries to the subscription. Returns whether it was the last consumer. */
     boolean cancel(SubscriptionState subscription) {
         if (!consumers.remove(subscription)) {
             return false;
@@ -86,7 +78,6 @@ final class ConsumerRegistry {
         return consumers.isEmpty();
     }
 
-    /** Removes a closed subscription. */
     void remove(SubscriptionState subscription) {
         subscriptions.remove(subscription);
     }
@@ -96,10 +87,7 @@ final class ConsumerRegistry {
         selectActiveConsumer();
     }
 
-    /**
-     * Selects the single active consumer: the current one if it still exists, otherwise the oldest consumer with the
-     * highest priority.
-     */
+    /** Keeps the single active consumer if it still exists, or selects the oldest with the highest priority. */
     private void selectActiveConsumer() {
         SubscriptionState active = null;
         for (SubscriptionState subscription : consumers) {
@@ -114,7 +102,6 @@ final class ConsumerRegistry {
         }
     }
 
-    /** @param readyCount the number of ready messages */
     QueueDemand demand(long readyCount, @Nullable Runnable onConsumersGone) {
         int count = 0;
         boolean hasCapacity = false;

@@ -87,7 +87,7 @@ final class DeadLetterForwarder {
     /** Dead letters whose settlement is committed once the given event is. */
     private record UncommittedSettle(MessageId event, IdRangeSet deadLetters) {}
 
-    /** @param onProgress called when a dead letter has been committed or read from disk, or memory has been granted */
+    /** {@code onProgress} runs when a dead letter is committed or read from disk, or memory is granted. */
     DeadLetterForwarder(
             SerialExecutor executor,
             LiveMessages live,
@@ -166,7 +166,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /** See {@link QueueLeader#throttlePublishes}. */
+    /** Implements {@link QueueLeader#throttlePublishes}. */
     boolean throttlePublishes(Runnable onEnd) {
         boolean isThrottled = isOverflowing && idleChecks < MAX_THROTTLED_CHECKS;
         if (isThrottled) {
@@ -259,10 +259,7 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /**
-     * Releases the memory of a committed dead letter, active bytes first, because the stalled messages may still be in
-     * flight.
-     */
+    /** Releases a committed dead letter's memory, active bytes first, as stalled ones may still be in flight. */
     private void release(long bytes) {
         long active = Math.min(bytes, activeBytes);
         activeBytes -= active;
@@ -282,10 +279,7 @@ final class DeadLetterForwarder {
         return fits;
     }
 
-    /**
-     * Reserves memory for a message while no other is in flight. If this returns false, {@link #onProgress} runs once
-     * the memory is granted.
-     */
+    /** Reserves memory while nothing is in flight. After a false result, {@link #onProgress} signals the grant. */
     private boolean claim(long bytes) {
         if (claimedBytes == 0) {
             // The pool always grants a holder its first small message, which adds up with thousands of queues.
@@ -346,11 +340,7 @@ final class DeadLetterForwarder {
         }
     }
 
-    /**
-     * Called when all settlements so far have been appended to the log.
-     *
-     * @param event the last appended event, which is no older than those settlements
-     */
+    /** Called when all settlements so far have been appended to the log, whose last event is now the given one. */
     void onLogged(MessageId event) {
         if (!settlingIds.isEmpty()) {
             uncommittedSettles.add(new UncommittedSettle(event, settlingIds.build()));
@@ -358,10 +348,8 @@ final class DeadLetterForwarder {
     }
 
     /**
-     * Called when all events up to {@code commitPoint} are committed. Notifies the targets of the dead letters settled
-     * by then, so that they can discard the ids.
-     *
-     * @param logEnd the last event in the log
+     * Called when the log is committed up to {@code commitPoint}. Notifies the targets of the dead letters settled by
+     * then, so that they can discard the ids.
      */
     void onCommitted(MessageId commitPoint, MessageId logEnd) {
         UncommittedSettle first = uncommittedSettles.peek();

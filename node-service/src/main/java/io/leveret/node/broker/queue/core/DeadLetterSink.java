@@ -22,11 +22,7 @@ public interface DeadLetterSink {
      */
     void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted);
 
-    /**
-     * Called when the removal of these dead letters is committed, so that the targets may discard their ids.
-     *
-     * @param floor all messages before this id have also left the queue
-     */
+    /** Lets the targets discard these ids, whose removal is committed, as is that of all before {@code floor}. */
     default void onSettled(IdRangeSet deadLetters, MessageId floor) {}
 
     /** Called when a message is dropped because the queue has no dead-letter exchange. */

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * Finds ready messages by deadline, anywhere in the queue. A scan takes one step per 512 messages, and no state is kept
- * between scans.
- */
+/** Finds ready messages by deadline, anywhere in the queue. Stateless; a scan takes one step per 512 messages. */
 final class DeadlineScanner {
     private final LiveMessages live;
 
@@ -27,11 +24,7 @@ final class DeadlineScanner {
         return earliest;
     }
 
-    /**
-     * Marks messages whose deadline has passed as unacked.
-     *
-     * @return at most {@code maxCount} of them, earliest deadline first
-     */
+    /** Marks up to {@code maxCount} overdue messages as unacked, and returns them in deadline order. */
     List<MessageId> takeDue(long nowMillis, int maxCount) {
         List<DueMessage> due = new ArrayList<>();
         MessageCursor cursor = new MessageCursor();

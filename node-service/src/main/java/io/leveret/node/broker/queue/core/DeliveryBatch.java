@@ -25,7 +25,7 @@ final class DeliveryBatch implements Runnable {
     /** The number of bytes that are reserved in {@link DeliveryMemory}. */
     long reservedBytes;
 
-    /** @param onDelivered called on the queue's executor once the subscriber has received the batch */
+    /** {@code onDelivered} runs on the queue's executor once the subscriber has received the batch. */
     DeliveryBatch(Subscriber subscriber, SerialExecutor queueExecutor, Consumer<DeliveryBatch> onDelivered) {
         this.subscriber = subscriber;
         this.queueExecutor = queueExecutor;
@@ -38,9 +38,7 @@ final class DeliveryBatch implements Runnable {
         bytes += message.memoryBytes();
     }
 
-    /**
-     * Sets the id of the next message to be added. Once called, it must be called for every later message of the batch.
-     */
+    /** Sets the id of the next message. After the first call, it is required for every message of the batch. */
     void setNextId(long epoch, long index) {
         LongList idList = ids;
         if (idList == null) {

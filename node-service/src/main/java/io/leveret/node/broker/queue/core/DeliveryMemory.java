@@ -62,11 +62,7 @@ public final class DeliveryMemory {
         return pool;
     }
 
-    /**
-     * Requests memory for one message.
-     *
-     * @param onGranted runs when the memory is reserved, unless {@link Reservation#hadToWait} is false
-     */
+    /** Requests memory for one message. If {@link Reservation#hadToWait}, the callback runs once it is granted. */
     public synchronized Reservation reserve(long bytes, Runnable onGranted) {
         Reservation reservation = new Reservation(laneOf(bytes), bytes, onGranted);
         Lane lane = reservation.lane;

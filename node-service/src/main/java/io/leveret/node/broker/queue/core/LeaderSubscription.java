@@ -8,10 +8,8 @@ import io.leveret.node.broker.queue.Subscription;
  */
 public interface LeaderSubscription extends Subscription {
     /**
-     * Cancels the subscription and immediately requeues the deliveries that the subscriber has not received. The next
+     * Cancels the subscription and immediately requeues the deliveries numbered above {@code lastReceived}. The next
      * subscription then gets them first and in order, even though they are still in flight.
-     *
-     * @param lastReceived the number of the last delivery that the subscriber has received
      */
     void cancel(long lastReceived);
 }

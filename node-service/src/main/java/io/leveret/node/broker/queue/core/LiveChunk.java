@@ -26,7 +26,6 @@ final class LiveChunk {
     int first;
 
     int liveCount;
-    /** The number of ready messages. */
     int readyCount;
     /** The number of messages whose content is in memory. */
     int residentCount;
@@ -243,7 +242,6 @@ final class LiveChunk {
         return earliestDeadline;
     }
 
-    /** Recomputes the earliest deadline of the ready messages. */
     void recomputeEarliestDeadline() {
         earliestDeadline = LiveMessage.NEVER;
         for (int slot = first; slot < count; slot++) {
@@ -282,10 +280,7 @@ final class LiveChunk {
         }
     }
 
-    /**
-     * Returns the slot for the message index, even if the message was removed, or {@code -1 - insertionPoint} if there
-     * is none.
-     */
+    /** Returns the slot of a message index, even if it was removed, or else {@code -1 - insertionPoint}. */
     int find(long index) {
         if (count == 0) {
             return -1;

@@ -93,7 +93,6 @@ public record LiveMessage(
         return (flags & HAS_ORIGIN) != 0;
     }
 
-    /** Returns a copy with the given journal position. */
     public LiveMessage withPosition(long newPosition) {
         return new LiveMessage(id, newPosition, bodyBytes, headerBytes, flags, priority, expiresAtMillis, message);
     }
@@ -103,7 +102,6 @@ public record LiveMessage(
         return new LiveMessage(id, newPosition, bodyBytes, headerBytes, flags, priority, expiresAtMillis, null);
     }
 
-    /** Returns a copy that is marked as redelivered. */
     public LiveMessage asRedelivered() {
         return new LiveMessage(
                 id, position, bodyBytes, headerBytes, flags | REDELIVERED, priority, expiresAtMillis, message);

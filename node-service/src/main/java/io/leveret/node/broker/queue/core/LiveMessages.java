@@ -39,11 +39,7 @@ public final class LiveMessages {
     private int readBackCount;
     private long readBackBytes;
 
-    /**
-     * Inserts a message in id order, as ready.
-     *
-     * @return false if a message with this id is already present, in which case nothing changes
-     */
+    /** Inserts a ready message in id order. Returns false, and changes nothing, if the id is already present. */
     public boolean add(LiveMessage entry) {
         LiveChunk chunk = chunks.insert(entry);
         if (chunk == null) {
@@ -66,11 +62,7 @@ public final class LiveMessages {
         return true;
     }
 
-    /**
-     * Removes a message.
-     *
-     * @return the entry, which {@link #add} can restore, or null if there is no such message
-     */
+    /** Removes a message. Returns its entry, which {@link #add} can restore, or null if it is absent. */
     public @Nullable LiveMessage remove(MessageId id) {
         LiveMessage[] removed = new LiveMessage[1];
         removeRange(id.epoch(), id.index(), id.index(), entry -> removed[0] = entry);
@@ -199,11 +191,7 @@ public final class LiveMessages {
         return ids(MessageId.ZERO, new MessageId(Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
-    /**
-     * Sets the journal position of a message.
-     *
-     * @return false if there is no such message
-     */
+    /** Sets the journal position of a message. Returns false if the message is absent. */
     public boolean setPosition(MessageId id, long position) {
         return setPosition(id.epoch(), id.index(), position);
     }
@@ -224,12 +212,8 @@ public final class LiveMessages {
     }
 
     /**
-     * Updates the positions of records that the journal has copied. Scans only the chunks that may contain those
-     * positions.
-     *
-     * @param oldPositions the old positions, ascending
-     * @param newPositions the new position for each old one
-     * @param onOrphaned receives the new positions of records whose messages have left the queue
+     * Updates the positions of records that the journal has copied, scanning only chunks that may contain them. The old
+     * positions must ascend. {@code onOrphaned} receives the new positions of messages that have left the queue.
      */
     public void relocate(long[] oldPositions, long[] newPositions, LongConsumer onOrphaned) {
         if (oldPositions.length == 0) {
@@ -267,11 +251,7 @@ public final class LiveMessages {
         }
     }
 
-    /**
-     * Puts the content of a message back into memory.
-     *
-     * @return false if there is no such message
-     */
+    /** Puts the content of a message back into memory. Returns false if the message is absent. */
     public boolean attach(MessageId id, Message message) {
         long location = chunks.locate(id.epoch(), id.index());
         if (location == ChunkList.NOT_FOUND) {
@@ -287,11 +267,7 @@ public final class LiveMessages {
         return true;
     }
 
-    /**
-     * Evicts the content of a message from memory.
-     *
-     * @return false if there is no such message, or it is not on disk
-     */
+    /** Evicts the content of a message from memory. Returns false if the message is absent or not on disk. */
     public boolean detach(MessageId id) {
         long location = chunks.locate(id.epoch(), id.index());
         return location != ChunkList.NOT_FOUND && detach(chunks.chunk(location), ChunkList.slot(location));
@@ -320,7 +296,6 @@ public final class LiveMessages {
         }
     }
 
-    /** Marks the messages with the given ids as redelivered. */
     void markRedelivered(IdRangeSet ids) {
         MessageCursor cursor = new MessageCursor();
         for (int range = 0; range < ids.rangeCount(); range++) {
@@ -378,20 +353,12 @@ public final class LiveMessages {
 
     // Used by the leader: cursors, and tracking of unacked messages.
 
-    /**
-     * Advances the cursor to the first message at or after its position.
-     *
-     * @return false if there is none
-     */
+    /** Advances the cursor to the first message at or after its position. Returns false if there is none. */
     boolean find(MessageCursor cursor) {
         return chunks.find(cursor, false);
     }
 
-    /**
-     * Advances the cursor to the first ready message at or after its position.
-     *
-     * @return false if there is none
-     */
+    /** Like {@link #find}, but skips messages that are not ready. */
     boolean findReady(MessageCursor cursor) {
         return chunks.find(cursor, true);
     }
@@ -437,11 +404,7 @@ public final class LiveMessages {
         return location == ChunkList.NOT_FOUND ? 0 : chunks.chunk(location).priority(ChunkList.slot(location));
     }
 
-    /**
-     * Makes a message ready again.
-     *
-     * @return its priority, or {@link #NOT_UNACKED} if it is absent or already ready
-     */
+    /** Makes a message ready again. Returns its priority, or {@link #NOT_UNACKED} if it is absent or ready. */
     int markReady(long epoch, long index, boolean isRedelivered) {
         long location = chunks.locate(epoch, index);
         if (location == ChunkList.NOT_FOUND) {

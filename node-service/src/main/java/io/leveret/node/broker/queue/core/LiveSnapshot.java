@@ -2,9 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import java.util.function.Consumer;
 
-/**
- * An immutable snapshot of a queue's messages, without their contents. Any thread may read it while the queue changes.
- */
+/** An immutable snapshot of a queue's messages, without their contents. Thread-safe. */
 public final class LiveSnapshot {
     private final LiveChunk.ChunkSnapshot[] chunks;
 
@@ -22,10 +20,7 @@ public final class LiveSnapshot {
         }
     }
 
-    /**
-     * Returns the journal positions of messages from {@code from} (inclusive) to {@code until} (exclusive). The journal
-     * must keep these records when it reclaims a file.
-     */
+    /** Returns the journal positions in [from, until), whose records the journal must keep when reclaiming a file. */
     public long[] positionsIn(long from, long until) {
         LongList positions = new LongList();
         for (LiveChunk.ChunkSnapshot snapshot : chunks) {

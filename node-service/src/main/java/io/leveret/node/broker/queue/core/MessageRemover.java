@@ -83,10 +83,7 @@ final class MessageRemover {
         return deadline < millis ? LiveMessage.NEVER : deadline; // the sum overflows for a very large TTL
     }
 
-    /**
-     * Parses a TTL, treating an invalid one as unlimited. Channels reject invalid expirations, so those can only come
-     * from other sources.
-     */
+    /** Parses a TTL, treating an invalid one as unlimited. Channels reject those, but other sources may not. */
     private static long parseTtl(String text) {
         try {
             long millis = Long.parseLong(text);
@@ -123,10 +120,8 @@ final class MessageRemover {
     }
 
     /**
-     * Removes expired messages from the head or, in a delay queue, from any position.
-     *
-     * @param isBeforeDelivery whether to spare messages published since the previous turn
-     * @return whether the limit per turn was reached, so that more messages may have expired
+     * Removes expired messages from the head or, in a delay queue, from anywhere. Before delivery, spares those
+     * published since the previous turn. Returns whether the limit per turn was reached, so that more may remain.
      */
     boolean expire(boolean isBeforeDelivery) {
         if (settings.isDelayQueue()) {
@@ -170,11 +165,7 @@ final class MessageRemover {
                 && !(settings.isAtLeastOnce() && deadLetters.isFull());
     }
 
-    /**
-     * Removes messages from the head until the queue is within its length limit.
-     *
-     * @return whether the limit per turn was reached, so that the queue may still be too long
-     */
+    /** Drops head messages while the queue is too long. Returns whether the limit per turn was reached. */
     boolean dropHead() {
         int remaining = MAX_REMOVALS_PER_TURN;
         while (remaining > 0

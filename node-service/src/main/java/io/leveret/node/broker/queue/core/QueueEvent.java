@@ -38,10 +38,7 @@ public sealed interface QueueEvent {
         }
     }
 
-    /**
-     * Permanently removes messages from the queue. If a replica lacks some of them, replication only marks those ids as
-     * known.
-     */
+    /** Permanently removes messages. A replica that lacks some of them only marks those ids as known. */
     record Settled(IdRangeSet ids, Reason why) implements QueueEvent {}
 
     /** Removes the messages that were ready at the time of a purge. Unacked messages remain. */

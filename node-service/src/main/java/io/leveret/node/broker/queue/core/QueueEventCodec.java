@@ -90,11 +90,7 @@ public final class QueueEventCodec {
         out.putVarint(message.body().length);
     }
 
-    /**
-     * Decodes one event, which must span the rest of the reader. A message receives the event's publish id.
-     *
-     * @throws CodecException if the bytes are not a valid event
-     */
+    /** Decodes the rest of the reader as one event, or throws {@link CodecException}. A message gets its publish id. */
     public static QueueEvent decode(RecordReader in) {
         int versionAndType = in.getByte();
         if (versionAndType >>> 4 != VERSION) {

@@ -75,13 +75,8 @@ public final class QueueLeader {
     private @Nullable Message incoming;
 
     /**
-     * The collaborators and initial state of a leader.
-     *
-     * @param executor the executor that owns the queue
-     * @param lastInheritedId all ids up to this one were in the queue before this leadership
-     * @param deliveredIds the inherited ids that were delivered before and must be marked as redelivered; null if any
-     *     may have been
-     * @param deletionListener notified when the queue may have to be deleted
+     * The collaborators and initial state of a leader. All ids up to {@code lastInheritedId} predate this leadership.
+     * Of those, {@code deliveredIds} must be marked as redelivered; null means all of them.
      */
     public record Dependencies(
             SerialExecutor executor,
@@ -140,10 +135,8 @@ public final class QueueLeader {
     }
 
     /**
-     * Accepts a deduplicated publish. It is appended to the log before this returns, and delivered at the end of the
-     * batch.
-     *
-     * @return the message's id, or null if the queue is full and refuses it
+     * Appends a deduplicated publish to the log; it is delivered at the end of the batch. Returns the message's id, or
+     * null if the queue is full and refuses it.
      */
     public @Nullable MessageId publish(Message message, @Nullable PublishId publishId, long floor, boolean isResent) {
         executor.assertInExecutor();
@@ -157,10 +150,8 @@ public final class QueueLeader {
     }
 
     /**
-     * Returns true if publishes should wait, because the dead letters of refused ones arrive faster than their targets
-     * commit them. An unavailable target delays them for a few seconds at most.
-     *
-     * @param onEnd runs when the throttling ends; replaces the callback of an earlier call
+     * Returns true if publishes should wait, because refused ones are dead-lettered faster than the targets commit. The
+     * wait lasts a few seconds at most, even if a target is unavailable, and then the latest {@code onEnd} runs.
      */
     public boolean throttlePublishes(Runnable onEnd) {
         return deadLetters.throttlePublishes(onEnd);
@@ -234,9 +225,7 @@ public final class QueueLeader {
 
     /**
      * Fetches one message for a passive subscription. The stage completes on the subscriber's executor, after the
-     * delivery.
-     *
-     * @return the number of ready messages remaining, or -1 if the queue was empty
+     * delivery, with the number of ready messages remaining, or -1 if the queue was empty.
      */
     public CompletionStage<Long> get(LeaderSubscription subscription) {
         executor.assertInExecutor();
@@ -403,7 +392,6 @@ public final class QueueLeader {
         }
     }
 
-    /** Handles callbacks from the subscriptions. */
     private final class SubscriptionCallbacks implements SubscriptionState.Owner {
         @Override
         public void onBatchStarted(SubscriptionState subscription) {
@@ -485,10 +473,7 @@ public final class QueueLeader {
 
     // Operations on the whole queue.
 
-    /**
-     * Called when all events up to {@code commitPoint} are committed, on disk if required. {@code logEnd} is the end of
-     * the log.
-     */
+    /** Called when all events up to {@code commitPoint} are committed, on disk if required. */
     public void onCommitted(MessageId commitPoint, MessageId logEnd) {
         executor.assertInExecutor();
         deadLetters.onCommitted(commitPoint, logEnd);
@@ -532,12 +517,7 @@ public final class QueueLeader {
         return flushAndCount();
     }
 
-    /**
-     * Checks a reported expiry against uses that this leader has not seen, and postpones it accordingly.
-     *
-     * @param idleNanos the time since the last use on any node
-     * @return whether the queue has expired
-     */
+    /** Confirms a reported expiry against the idle time seen by all nodes, or postpones it and returns false. */
     public boolean confirmExpiry(long idleNanos) {
         executor.assertInExecutor();
         return expiry.confirm(idleNanos);
@@ -558,7 +538,7 @@ public final class QueueLeader {
         return readySet.bytes();
     }
 
-    /** See {@code QueueHandle.demand}. */
+    /** Implements {@code QueueHandle.demand}. */
     public QueueDemand demand(@Nullable Runnable onConsumersGone) {
         executor.assertInExecutor();
         return consumers.demand(readySet.count(), onConsumersGone);

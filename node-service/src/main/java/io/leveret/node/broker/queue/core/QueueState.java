@@ -4,9 +4,8 @@ import io.leveret.node.broker.message.MessageId;
 import java.util.function.Consumer;
 
 /**
- * The replicated content of a queue. Every replica that applied the same events has the same content. Deterministic.
- *
- * <p>Owned by the queue's executor.
+ * The replicated content of a queue, equal on all replicas that applied the same events. Deterministic. Owned by the
+ * queue's executor.
  */
 public final class QueueState {
     private final LiveMessages live = new LiveMessages();
@@ -15,11 +14,7 @@ public final class QueueState {
         return live;
     }
 
-    /**
-     * Applies an event. Ids in a Settled or Purged event that are not in the queue are ignored.
-     *
-     * @param onRemoved receives each removed message, in id order
-     */
+    /** Applies an event, and passes each removed message to the callback in id order. Absent ids are ignored. */
     public void apply(QueueEvent event, MessageId id, Consumer<LiveMessage> onRemoved) {
         if (event instanceof QueueEvent.Published) {
             live.add(LiveMessage.of(id, (QueueEvent.Published) event));

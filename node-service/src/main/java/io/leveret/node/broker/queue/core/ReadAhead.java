@@ -59,7 +59,7 @@ final class ReadAhead {
     private int idleChecks;
     private boolean isIdleCheckScheduled;
 
-    /** @param wakeup called when messages were read, or memory was granted */
+    /** {@code wakeup} schedules a turn, and runs when messages were read or memory was granted. */
     ReadAhead(SerialExecutor executor, LiveMessages live, BodyReader reader, DeliveryMemory memory, Runnable wakeup) {
         this.executor = executor;
         this.live = live;
@@ -131,11 +131,7 @@ final class ReadAhead {
         }
     }
 
-    /**
-     * Starts the next read early if there is spare memory. Called after deliveries.
-     *
-     * @param head the next message to deliver
-     */
+    /** Starts the next read early if there is spare memory. Called after deliveries, with the next message. */
     void prefetch(MessageCursor head) {
         if (isReading
                 || pendingReservation != null
@@ -247,11 +243,7 @@ final class ReadAhead {
         }
     }
 
-    /**
-     * Releases the memory that the turn has freed or left unused.
-     *
-     * @param isIdle whether no further turn has been requested
-     */
+    /** Releases the memory that the turn freed or left unused. The queue is idle if no further turn is requested. */
     void endTurn(boolean isIdle) {
         if (isGranted) {
             cancelRequest();

@@ -20,7 +20,7 @@ final class ReadySet {
     /** The cursor of the highest priority that has ready messages. */
     private MessageCursor first;
 
-    /** @param deliveredIds the inherited messages that were delivered before; null if any of them may have been */
+    /** {@code deliveredIds} are the inherited messages that were delivered before; null if any may have been. */
     ReadySet(LiveMessages live, MessageId lastInheritedId, @Nullable IdRangeSet deliveredIds) {
         this.live = live;
         this.lastInheritedId = deliveredIds == null ? lastInheritedId : MessageId.ZERO;
@@ -92,11 +92,7 @@ final class ReadySet {
         return builder.build();
     }
 
-    /**
-     * Marks the first message as unacked.
-     *
-     * @return whether its body was read from disk, and has now been evicted again
-     */
+    /** Marks the first message as unacked. Returns whether its body was read from disk and is now evicted again. */
     boolean takeFirst() {
         live.markUnacked(first);
         LiveChunk chunk = live.chunkAt(first);

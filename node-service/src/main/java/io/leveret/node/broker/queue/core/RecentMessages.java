@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #MAX_MESSAGES} messages, with {@link #MAX_BODY_BYTES} of each body.
  */
 public final class RecentMessages implements QueueLog {
-    /** Maximum number of recent messages to keep. */
     public static final int MAX_MESSAGES = 50;
 
     private static final int MAX_BODY_BYTES = 4096;
@@ -37,12 +36,7 @@ public final class RecentMessages implements QueueLog {
         this.executor = executor;
     }
 
-    /**
-     * A recently published message, possibly with a truncated body.
-     *
-     * @param bodyBytes the length of the whole body
-     * @param preview the truncated message, or null if it was not read
-     */
+    /** A recent message, with its full body length. The preview may be truncated, or null if it was not read. */
     public record Arrival(
             MessageId id, int bodyBytes, @Nullable Message preview) {
         /** Creates an instance, truncating a long body. */

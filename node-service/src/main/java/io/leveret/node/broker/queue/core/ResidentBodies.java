@@ -36,7 +36,7 @@ public final class ResidentBodies {
     private long reportedBytes;
     private boolean isClosed;
 
-    /** @param isReadable tests whether the record at a journal position can be read from disk */
+    /** {@code isReadable} tests whether the record at a journal position can be read from disk. */
     public ResidentBodies(LiveMessages live, MemoryBudget budget, LongPredicate isReadable) {
         this.live = live;
         this.budget = budget;
@@ -54,18 +54,12 @@ public final class ResidentBodies {
         this.isLazy = isLazy;
     }
 
-    /**
-     * Whether the replica exceeds its share, in which case messages that are not in the journal should be written to
-     * it.
-     */
+    /** Whether the replica exceeds its share, so that messages not yet in the journal should be written to it. */
     public boolean isOverLimit() {
         return bytes() > maxBytes();
     }
 
-    /**
-     * Sets whether this is a mirror of a durable queue. A mirror delivers nothing, so caching bodies that are on disk
-     * would only burden the garbage collector.
-     */
+    /** Marks a mirror of a durable queue. It delivers nothing, so caching bodies would only burden the GC. */
     public void setDurableMirror(boolean isDurableMirror) {
         this.isDurableMirror = isDurableMirror;
     }
@@ -80,10 +74,7 @@ public final class ResidentBodies {
         return isLazy ? Math.min(allowedBytes, MAX_LAZY_BYTES) : allowedBytes;
     }
 
-    /**
-     * Reports memory use to the budget, and evicts bodies over the limit. Called after batches of events, and when more
-     * records have reached the disk.
-     */
+    /** Reports usage to the budget, and evicts excess bodies. Called after event batches and disk writes. */
     public void trim() {
         reportUsage();
         boolean isAllJournalled = isDurableMirror && live.persistentCount() == live.count();
@@ -119,11 +110,7 @@ public final class ResidentBodies {
         reportUsage();
     }
 
-    /**
-     * Evicts the body at the sweep cursor if possible.
-     *
-     * @return false if the sweep must wait until the record is on disk
-     */
+    /** Evicts the body at the sweep cursor if possible. Returns false if the sweep must wait for the disk. */
     private boolean tryEvict(long maxBytes) {
         LiveChunk chunk = live.chunkAt(sweepCursor);
         int slot = sweepCursor.slot;
@@ -157,10 +144,7 @@ public final class ResidentBodies {
         bytesAfterSweep = bytes();
     }
 
-    /**
-     * Returns the next in-memory messages that are not in the journal, so that they can be written to it. Each is
-     * returned once per pass over the queue.
-     */
+    /** Returns the next in-memory messages to write to the journal, each once per pass over the queue. */
     public List<LiveMessage> nextUnjournalled(long maxBytes) {
         List<LiveMessage> found = new ArrayList<>();
         long bytes = 0;

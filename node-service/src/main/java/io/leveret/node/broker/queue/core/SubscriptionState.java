@@ -71,7 +71,6 @@ final class SubscriptionState implements LeaderSubscription {
         /** Requeues a delivery that never reached the client, without the redelivered flag. */
         void returnUndelivered(SubscriptionState subscription, long number);
 
-        /** Called when the subscription is cancelled. */
         void onCancelled(SubscriptionState subscription);
     }
 
@@ -169,7 +168,6 @@ final class SubscriptionState implements LeaderSubscription {
         }
     }
 
-    /** Called when the subscriber has received a batch. */
     private void onBatchDelivered(DeliveryBatch deliveredBatch) {
         inFlight -= deliveredBatch.count();
         inFlightBytes -= deliveredBatch.bytes();

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the mirrors that left the in-sync set while their node was up, and have not restarted since. It was the
- * cluster's decision to stop waiting for them, so they are resynchronised even if ha-sync-mode is manual. Every replica
- * tracks them, because it may become the next leader. Owned by the queue's executor.
+ * Tracks the mirrors that left the in-sync set while their node was up, and have not restarted since. The cluster chose
+ * to stop waiting for them, so they are resynchronised even if ha-sync-mode is manual. Every replica tracks them,
+ * because it may become the next leader. Owned by the queue's executor.
  */
 final class AutoResyncMirrors {
 

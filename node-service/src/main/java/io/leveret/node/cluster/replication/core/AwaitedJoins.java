@@ -5,10 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether publishes wait for a mirror to join, instead of being nacked, while too few replicas are in sync.
- * They wait for live mirrors that were already out of sync when the shortage started, because those may only be in an
- * eviction backoff. This works even if an earlier leader evicted them. The wait ends at the mirror deadline.
- *
- * <p>Deterministic. Owned by one {@link LeaderCore}.
+ * They wait, up to the mirror deadline, for live mirrors that were already out of sync when the shortage started. Those
+ * may only be in an eviction backoff, even one from an earlier leader. Deterministic. Owned by one {@link LeaderCore}.
  */
 final class AwaitedJoins {
     private final InSyncSet inSync;

@@ -10,9 +10,8 @@ import java.util.Map;
  * highest epoch that has opened a session, and rejects lower ones. Otherwise a deposed source leader could resend dead
  * letters that its successor has already settled, and that the target no longer deduplicates.
  *
- * <p>A new target leader starts with an empty table. This is safe because a node applies metadata in order, so it sees
- * that a source's leader was replaced before it sees the target's new leader. Owned by the queue's executor. Bound: one
- * entry per existing source.
+ * <p>A new target leader may start with an empty table: a node applies metadata in order, so it sees that a source's
+ * leader was replaced before it sees the new target leader. Owned by the queue's executor. Bound: one entry per source.
  */
 final class DeadLetterSources {
     private static final MessageId MAX_ID = new MessageId(Long.MAX_VALUE, 0);
@@ -26,11 +25,7 @@ final class DeadLetterSources {
         this.output = output;
     }
 
-    /**
-     * Called when a source's leader opens a session. Closes the sessions of that source's earlier leaders.
-     *
-     * @return false if a later leader of the source has already opened a session
-     */
+    /** Opens a source leader's session and closes its predecessors'. Returns false if a later leader has opened one. */
     boolean admit(OriginMessage.Open open, Map<ChannelKey, OriginChannel> channels) {
         Long highestEpoch = epochsBySource.get(open.source());
         if (highestEpoch != null && highestEpoch > open.sourceEpoch()) {
@@ -44,7 +39,6 @@ final class DeadLetterSources {
         return true;
     }
 
-    /** Returns the number of tracked sources. */
     int count() {
         return epochsBySource.size();
     }

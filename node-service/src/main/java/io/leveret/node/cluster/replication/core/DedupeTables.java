@@ -65,10 +65,7 @@ public final class DedupeTables {
         return frozenEpoch;
     }
 
-    /**
-     * Retains the replica's own tables alongside those received from the leader. They are needed if the replica becomes
-     * the leader before its messages have been compared.
-     */
+    /** Retains the replica's own tables besides the leader's, in case it leads before its messages are compared. */
     void retainPrevious(DedupeTables oldTables, Predicate<MessageId> isLive) {
         DedupeTables retained = new DedupeTables();
         if (oldTables.previousTables != null) {
@@ -84,10 +81,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Finds publishes that a cut but unsynchronised replica has under two ids: live under its own id, and known under
-     * the leader's.
-     *
-     * @return the replica's own ids, which the caller must settle
+     * Finds publishes that a cut but unsynchronised replica has under two ids: live under its own, and known under the
+     * leader's. Returns its own ids, which the caller must settle.
      */
     IdRangeSet findDuplicates(IdRangeSet knownIds, Predicate<MessageId> isLive) {
         IdRangeSet duplicates = new IdRangeSet();
@@ -144,11 +139,7 @@ public final class DedupeTables {
     /** The state that is needed to undo the end of a freeze. */
     record FreezeState(long epoch, Map<PublishId, MessageId> resent, IdRangeSet duplicateIds) {}
 
-    /**
-     * Ends the freeze, once no abandoned replica is left to merge.
-     *
-     * @return the state that {@link #undoThaw} needs to undo this call
-     */
+    /** Ends the freeze, once no abandoned replica is left to merge. Returns the state for {@link #undoThaw}. */
     FreezeState thaw() {
         FreezeState state = new FreezeState(frozenEpoch, resent, duplicateIds);
         frozenEpoch = 0;
@@ -212,11 +203,7 @@ public final class DedupeTables {
         return table;
     }
 
-    /**
-     * Records an accepted publish.
-     *
-     * @return the channel's previous highest number, for {@link #undoAccept}, or -1 if the channel is new
-     */
+    /** Records a publish. Returns its channel's previous highest number for {@link #undoAccept}, or -1 if it is new. */
     long accept(PublishId publishId, long epoch, long index) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         long previousHighest = channel.count() == 0 && channel.highestNumber == 0 ? -1 : channel.highestNumber;
@@ -239,11 +226,7 @@ public final class DedupeTables {
         }
     }
 
-    /**
-     * Records the publish id of a merged message, unless it already has an entry with a known id.
-     *
-     * @return whether an entry was added
-     */
+    /** Records a merged message's publish id and returns true, unless it already has an entry with a known id. */
     boolean addMerged(PublishId publishId, MessageId id, IdRangeSet knownIds) {
         DedupeChannel channel = getOrCreateChannel(publishId);
         MessageId existing = channel.get(publishId.number());
@@ -331,10 +314,8 @@ public final class DedupeTables {
     }
 
     /**
-     * Called when the closing of a channel is committed.
-     *
-     * @param isLost whether the channel's node restarted, in which case its last publishes may also have reached
-     *     another leader and have duplicates
+     * Called when the closing of a channel is committed. {@code isLost} means that its node restarted, so its last
+     * publishes may also have reached another leader and have duplicates.
      */
     void closeChannel(ChannelKey key, boolean isLost) {
         DedupeChannel channel = channels.get(key);
@@ -441,7 +422,7 @@ public final class DedupeTables {
         return read(in, 0);
     }
 
-    /** Previous tables must not be nested. */
+    /** Reads the tables. {@code depth} is used to reject nested previous tables. */
     private static DedupeTables read(RecordReader in, int depth) {
         DedupeTables tables = new DedupeTables();
         if (in.getFlag()) {

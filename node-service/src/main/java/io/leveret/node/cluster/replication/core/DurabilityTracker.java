@@ -3,9 +3,8 @@ package io.leveret.node.cluster.replication.core;
 import io.leveret.node.broker.message.MessageId;
 
 /**
- * Tracks the last event that a replica has on disk. It counts records as they are appended, and the journal reports how
- * many of them are durable. Events that are not journalled (transient messages) become durable together with the
- * preceding event. Bound: the records that the journal has not written yet.
+ * Tracks the last event that a replica has on disk, from the counts of appended and durable records. An unjournalled
+ * event (a transient message) becomes durable with the preceding one. Bound: the records that are not written yet.
  */
 final class DurabilityTracker {
     private static final int INITIAL_CAPACITY = 2;
@@ -28,7 +27,6 @@ final class DurabilityTracker {
         appendedCount++;
     }
 
-    /** Returns the number of records appended to the journal. */
     long appendedCount() {
         return appendedCount;
     }

@@ -16,11 +16,7 @@ public record Handover(
         long plannedSinceEpoch,
         boolean isSyncRequested,
         @Nullable IdRangeSet delivered) {
-    /**
-     * Derives the handover from the state of the replica that is about to lead.
-     *
-     * @param placement the placement in which that replica leads a new epoch
-     */
+    /** Derives the handover from the state of the replica that is about to lead the placement's new epoch. */
     public static Handover of(ReplicaState state, ReplicaSet placement) {
         ReplicaRecord.MoveAnnounced move = state.lastMove();
         boolean isValid = move != null

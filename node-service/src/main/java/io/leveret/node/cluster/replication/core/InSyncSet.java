@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the replicas that a commit waits for: the leader, the replicas that the metadata records as in sync, and those
- * with a pending join. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
+ * Tracks the replicas that a commit waits for: the leader, those in sync according to the metadata, and those with a
+ * pending join. See docs/internals/replication.md, "Publish and confirm". Owned by one {@link LeaderCore}.
  */
 final class InSyncSet {
     /** How often the end of the log is sampled per mirror deadline, in order to detect late mirrors. */
@@ -172,12 +172,7 @@ final class InSyncSet {
         return iterator.next();
     }
 
-    /**
-     * Returns whether a needed mirror has left an event unacknowledged for longer than the deadline. An idle mirror is
-     * never late.
-     *
-     * @param hasPendingCommit whether anything is waiting for a commit
-     */
+    /** Returns whether a needed mirror has missed the deadline to ack an event. An idle mirror is never late. */
     boolean isLate(int node, long now, long deadlineNanos, boolean hasPendingCommit) {
         MirrorSession session = sessions.get(node);
         if (session == null || !session.isStreaming()) {

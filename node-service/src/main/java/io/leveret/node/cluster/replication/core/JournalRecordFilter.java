@@ -27,11 +27,9 @@ final class JournalRecordFilter {
     }
 
     /**
-     * Collects the publish ids of the transient messages that an event has settled, which no other record contains.
-     * They must survive a restart as long as their origins may resend them. Otherwise a resend would be treated as a
-     * new message, and delivered after its ack.
-     *
-     * @return the record to journal before the event, or null if there are no such publishes
+     * Returns the record to journal before an event that settled transient messages, or null. It holds their publish
+     * ids, which no other record has. These must survive a restart while their origins may resend them, or a resend
+     * would be treated as a new message and delivered after its ack.
      */
     static ReplicaRecord.@Nullable SettledTransients collectSettledTransients(TailEvent event, DedupeTables dedupe) {
         List<ReplicaRecord.SettledTransients.Publish> publishes = new ArrayList<>();

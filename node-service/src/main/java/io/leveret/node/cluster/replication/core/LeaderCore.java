@@ -61,10 +61,7 @@ public final class LeaderCore implements QueueLog {
     private boolean isRefusingPublishes;
     private boolean isDelayingTransients;
 
-    /**
-     * @param state the local replica's state, which this core owns while it leads
-     * @param placement a placement in which this node leads a new epoch
-     */
+    /** Creates the core for the placement's new epoch. It owns the replica's state while it leads. */
     public LeaderCore(
             ReplicaState state,
             ReplicaSet placement,
@@ -188,10 +185,7 @@ public final class LeaderCore implements QueueLog {
         }
     }
 
-    /**
-     * Rejects a message and ends its session, so that no later publish can be accepted ahead of it. The origin retains
-     * its unconfirmed publishes and retries.
-     */
+    /** Rejects a message and ends its session, so that no later publish overtakes it. The origin will retry. */
     public void refuse(OriginMessage.ToLeader message) {
         ChannelKey key = message.channel();
         OriginChannel channel = channels.get(key);
@@ -276,9 +270,8 @@ public final class LeaderCore implements QueueLog {
 
     /**
      * Returns whether the acks of these messages may be confirmed. That is safe for ids that were in this leader's log,
-     * which are settled by now. Any other id may belong to an uncommitted publish, which its origin will resend, so
-     * that the message returns under another id. This includes ids that are known only from another replica or from a
-     * later purge.
+     * which are settled by now. Any other id, even if known from another replica or a later purge, may belong to an
+     * uncommitted publish. Its origin will resend it, and the message would return under another id.
      */
     private boolean canConfirmAcks(IdRangeSet ids) {
         boolean[] isSafe = {
@@ -333,11 +326,7 @@ public final class LeaderCore implements QueueLog {
 
     // ---- metadata and time
 
-    /**
-     * Applies a newer placement.
-     *
-     * @return false if this leadership has ended, in which case the core must no longer be used
-     */
+    /** Applies a newer placement. Returns false if this leadership has ended, and the core must not be used again. */
     public boolean updatePlacement(ReplicaSet newPlacement) {
         state.autoResyncMirrors.update(newPlacement);
         if (newPlacement.epoch() > epoch || newPlacement.leader() != localNode) {
@@ -436,10 +425,7 @@ public final class LeaderCore implements QueueLog {
         return lagDetector != null && hasPendingCommit() && inSync.placement().inSyncCount() > minAfterEviction();
     }
 
-    /**
-     * Checks for lagging mirrors. Call every {@link MirrorEviction#checkIntervalNanos} while {@link #needsLagCheck} is
-     * true.
-     */
+    /** Checks mirrors for lag. Call every {@link MirrorEviction#checkIntervalNanos} while {@link #needsLagCheck}. */
     public void checkLag() {
         if (lagDetector != null && needsLagCheck()) {
             lagDetector.check(new MirrorLagDetector.Progress(state.end(), state.durableEnd()), minAfterEviction());
@@ -461,13 +447,7 @@ public final class LeaderCore implements QueueLog {
                         .allMatch(session -> placement.isInSync(session.node()) && session.durable.equals(state.end()));
     }
 
-    /**
-     * Announces a planned move, or cancels the announcement.
-     *
-     * @param isStart false to cancel
-     * @param delivered the queued messages that have been delivered
-     * @return the id of the appended event
-     */
+    /** Announces a planned move with the delivered ids, or cancels it unless {@code isStart}. Returns the event id. */
     MessageId announceMove(boolean isStart, IdRangeSet delivered) {
         MessageId id = log.nextId();
         log.appendEvent(new ReplicaRecord.MoveAnnounced(
@@ -491,7 +471,6 @@ public final class LeaderCore implements QueueLog {
 
     // ---- mirrors
 
-    /** Handles a message from a mirror. */
     public void onMessage(int node, ReplicaMessage.ToLeader message) {
         if (message.epoch() == epoch) {
             reconciliation.onMessage(node, message);

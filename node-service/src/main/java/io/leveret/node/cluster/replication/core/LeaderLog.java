@@ -10,10 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * The leader's log for one epoch. Assigns ids to events, applies them to the leader's replica, and sends them to the
- * journal and to every mirror with a session. Also tracks the commit point.
- *
- * <p>Owned by the queue's executor. Bound: see {@link ReplicaState}, which holds the events.
+ * The leader's log for one epoch. Assigns ids to events, applies them, sends them to the journal and the mirrors, and
+ * tracks the commit point. Owned by the queue's executor. Bound: see {@link ReplicaState}, which holds the events.
  */
 public final class LeaderLog implements QueueLog {
     private final long epoch;
@@ -138,10 +136,8 @@ public final class LeaderLog implements QueueLog {
     }
 
     /**
-     * Advances the commit point and the durable point from the positions of the needed replicas.
-     *
-     * @param onCommitted called for each newly committed event
-     * @return whether the commit point advanced
+     * Advances the commit and durable points from the positions of the needed replicas, calling {@code onCommitted} for
+     * each newly committed event. Returns whether the commit point advanced.
      */
     boolean advance(Consumer<Event> onCommitted) {
         MessageId received = inSync.minReceived(state.end());

@@ -8,15 +8,11 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The side effects that a {@link LeaderCore} delegates to its node. All methods are called on the queue's executor and
- * must not block.
- */
+/** The side effects of a {@link LeaderCore}. All methods are called on the queue's executor and must not block. */
 public interface LeaderOutput extends ReplicaOutput {
     /**
-     * Sends an event to mirrors, after everything that was sent to them earlier. Events may be buffered until the end
-     * of the batch. They are sent as {@link ReplicaMessage.Events}, together with the value of
-     * {@link LeaderCore#committed()} at that time.
+     * Sends an event to mirrors, after everything sent earlier. Events may be buffered until the end of the batch, and
+     * go out as {@link ReplicaMessage.Events} with the current {@link LeaderCore#committed()}.
      */
     void sendEvent(ReplicaRecord.Event event, List<MirrorSession> sessions);
 
@@ -40,8 +36,8 @@ public interface LeaderOutput extends ReplicaOutput {
     MessageId accept(Message message, @Nullable PublishId publishId, long floor, boolean isResent);
 
     /**
-     * Settles those messages acked by a transaction that are still in the queue. On return, {@link LeaderCore#append}
-     * has been called for them and for all earlier settlements.
+     * Settles the messages that a transaction acked, if they are still queued. On return, {@link LeaderCore#append} has
+     * been called for them and for all earlier settlements.
      */
     void settle(IdRangeSet ids);
 

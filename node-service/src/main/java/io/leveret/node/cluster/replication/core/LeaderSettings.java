@@ -4,8 +4,7 @@ package io.leveret.node.cluster.replication.core;
  * The replication settings of one queue, derived from its policy and the node's configuration.
  *
  * @param minInSync ha-min-in-sync: publishes are rejected while fewer replicas are in sync; 1 disables the check
- * @param isQuorum whether this is a quorum queue, which persists every message and uses its majority as
- *     {@code minInSync}
+ * @param isQuorum true for a quorum queue, which persists every message and uses its majority as {@code minInSync}
  * @param isSyncAutomatic whether ha-sync-mode is automatic
  * @param syncBatchMessages ha-sync-batch-size: the maximum number of messages per backfill
  * @param syncBatchBytes the maximum size of a backfill, which a single message may exceed

@@ -8,9 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Merges the messages that a lossy promotion left on an abandoned replica back into the leader. See
- * docs/internals/replication.md, "Merge back after a lossy promotion". Owned by the queue's executor. Bound: one range
- * of ids at a time per abandoned replica.
+ * Merges the messages that a lossy promotion left on an abandoned replica. Owned by the queue's executor. Bound: one id
+ * range at a time per replica. See docs/internals/replication.md, "Merge back after a lossy promotion".
  */
 final class MergeBack {
     /** Maximum number of id ranges in a merge request, and of messages in its response. */
@@ -33,10 +32,8 @@ final class MergeBack {
     }
 
     /**
-     * Handles the replica's report on a range of ids. Settles the ids that are settled on the replica, and requests the
-     * messages that are live on it but unknown to the leader.
-     *
-     * @return whether the merge is complete
+     * Handles the replica's report on a range of ids. Settles the ids that it has settled, and requests its live
+     * messages that are unknown to the leader. Returns whether the merge is complete.
      */
     boolean onRangeReport(MirrorSession session, ReplicaMessage.Held report) {
         IdRangeSet settledRemotely = report.known().minus(report.live()).within(report.from(), report.to());
@@ -90,11 +87,7 @@ final class MergeBack {
         return isComplete;
     }
 
-    /**
-     * Merges the requested messages. If the leader has a publish under another id, only the id is recorded.
-     *
-     * @return whether the merge is complete
-     */
+    /** Merges the messages, recording only the id of a duplicate publish. Returns whether the merge is complete. */
     boolean merge(MirrorSession session, ReplicaMessage.MergeResponse response) {
         IdRangeSet duplicates = new IdRangeSet();
         IdRangeSet transientDuplicates = new IdRangeSet();

@@ -9,11 +9,7 @@ public interface MetadataProposals {
     /** Proposes to open the epoch, which allows this leader to commit. */
     void proposeOpen(long epoch);
 
-    /**
-     * Proposes to add a fully synchronised mirror to the in-sync set.
-     *
-     * @param version the placement version at which the mirror was found to be synchronised
-     */
+    /** Proposes to add a mirror to the in-sync set. It was fully synchronised at the given placement version. */
     void proposeJoin(MirrorSession session, long epoch, long version);
 
     /** Proposes to remove the mirror on the given node from the in-sync set. */

@@ -74,12 +74,7 @@ public final class MirrorCore {
     private long ackedControls = -1;
     private long ackedDurableControls = -1;
 
-    /**
-     * @param localNode the number of this node
-     * @param boot the boot number of this node's process
-     * @param generation the generation of this replica
-     * @param helloNumber the number of this replica's last Hello in this boot, or 0
-     */
+    /** @param helloNumber the number of this replica's last Hello in this boot, or 0 */
     public MirrorCore(
             int localNode, long boot, long generation, long helloNumber, ReplicaState state, ReplicaOutput output) {
         this(localNode, boot, generation, helloNumber, state, output, ProtocolRules.ALL);
@@ -221,7 +216,6 @@ public final class MirrorCore {
         }
     }
 
-    /** Returns whether the message is a response to the latest Hello. */
     private boolean matchesLastHello(int node, ReplicaMessage.ToMirror message) {
         SessionId id = message.session();
         if (!rules.isEnabled(ProtocolRule.HELLO_IS_NUMBERED)) {

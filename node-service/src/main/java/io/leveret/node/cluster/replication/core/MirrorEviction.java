@@ -37,7 +37,7 @@ public final class MirrorEviction {
     private final LongSupplier clock;
     private final Map<Integer, EvictionState> evictions = new HashMap<>();
 
-    /** Counts the checks in which a mirror has lagged, and the most recent ones in which its node was silent. */
+    /** Counts the checks in which a mirror has lagged, and the latest consecutive ones in which its node was silent. */
     static final class LagState {
         /** The read counters of the other mirrors' links at the first check. */
         private final Map<Integer, Long> peerReads = new HashMap<>();
@@ -88,10 +88,8 @@ public final class MirrorEviction {
     }
 
     /**
-     * Called for each check in which the mirror on the given node still lags behind the other replicas.
-     *
-     * @param others the nodes of the other in-sync mirrors
-     * @param isSufficient tests whether the queue could continue with only a given subset of those nodes
+     * Called for each check in which the node's mirror still lags. {@code others} have the other in-sync mirrors, and
+     * {@code isSufficient} tests whether the queue could continue with only a subset of them.
      */
     void onMirrorLagging(
             int node, LagState lag, boolean hasSession, List<Integer> others, Predicate<List<Integer>> isSufficient) {

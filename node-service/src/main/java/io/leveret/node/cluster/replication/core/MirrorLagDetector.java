@@ -40,11 +40,7 @@ final class MirrorLagDetector {
         this.eviction = eviction;
     }
 
-    /**
-     * @param leader the leader's progress
-     * @param minInSync the number of replicas, including the leader, that must stay in sync; less than the current
-     *     number
-     */
+    /** @param minInSync how many replicas, including the leader, must stay in sync; less than the current number */
     void check(Progress leader, int minInSync) {
         List<Integer> mirrors = inSyncMirrorsExcept(ReplicaSet.NO_NODE);
         laggards.keySet().retainAll(mirrors);
@@ -124,10 +120,7 @@ final class MirrorLagDetector {
         inSync.sessions().forEach(session -> eviction.endBackoff(session.node()));
     }
 
-    /**
-     * Returns whether a synchronised mirror must wait for its backoff. It need not if it would be the only in-sync
-     * replica in another zone.
-     */
+    /** Returns whether a synchronised mirror must wait for its backoff. The sole mirror in another zone need not. */
     boolean isInBackoff(MirrorSession session) {
         return eviction.isInBackoff(session.node(), session.id.boot())
                 && (eviction.sharesZone(session.node())

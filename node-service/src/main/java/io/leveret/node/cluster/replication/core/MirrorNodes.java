@@ -14,7 +14,7 @@ public interface MirrorNodes {
      */
     record LinkSample(long boot, long readCount, long probeCount, long roundTripNanos, boolean isBusy) {}
 
-    /** Sends a liveness probe to the node. Returns null if there is too little data on it, or it cannot be evicted. */
+    /** Sends a liveness probe. Returns null if the link has not been measured yet, or the node cannot be evicted. */
     @Nullable
     LinkSample probe(int node);
 
@@ -23,7 +23,7 @@ public interface MirrorNodes {
         return 0;
     }
 
-    /** How long a slow network needs for the data in flight to the node, including deliveries and backfill. */
+    /** Returns the time that a slow network needs for all data in flight to the node, not only replication. */
     default long linkBacklogNanos(int node) {
         return 0;
     }

@@ -5,21 +5,14 @@ import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.cluster.replication.core.ReplicaMessage.SessionId;
 
 /**
- * The leader's state for one mirror, from one Hello to the next. The stages are:
- *
- * <pre>
- * needed mirror      ──► ADOPTED   has all committed events; receives new events
- * abandoned replica  ──► MERGING   reports what it has; receives no events yet ──► CUT
- * any other mirror   ──► CUT       receives new events; older messages are compared, then backfilled
- * </pre>
- *
- * Owned by the queue's executor.
+ * The leader's state for one mirror, from one Hello to the next. A {@link Stage#MERGING} session later becomes
+ * {@link Stage#CUT}. Owned by the queue's executor.
  */
 public final class MirrorSession {
     enum Stage {
         /** An in-sync replica, or a mirror with a pending join. Receives the leader's events. */
         ADOPTED,
-        /** An abandoned replica that is being merged. Receives no events yet. */
+        /** An abandoned replica, which reports what it has for the merge. Receives no events yet. */
         MERGING,
         /** Any other mirror. Receives the leader's events, while older messages are compared and backfilled. */
         CUT

@@ -135,10 +135,8 @@ public final class OriginCore {
     }
 
     /**
-     * Updates the queue's current leader.
-     *
-     * @param leaderNode the leader's node, or {@link ReplicaSet#NO_NODE} while it is unreachable
-     * @param connectionNumber identifies the connection to that node, and changes on every reconnect
+     * Updates the leader. {@code leaderNode} is {@link ReplicaSet#NO_NODE} while it is unreachable, and
+     * {@code connectionNumber} changes on every reconnect.
      */
     public void updateLeader(int leaderNode, long leaderEpoch, long connectionNumber) {
         if (leaderNode == leader && leaderEpoch == epoch && connectionNumber == connection) {
@@ -191,10 +189,7 @@ public final class OriginCore {
         closeIfEmpty();
     }
 
-    /**
-     * Resends all pending publishes in order. A local leader may respond synchronously and modify the ring, so the
-     * position is looked up again after each send.
-     */
+    /** Resends the pending publishes in order. A local leader may modify the ring during each send. */
     private void resend() {
         int i = 0;
         while (isOpen && i < count) {

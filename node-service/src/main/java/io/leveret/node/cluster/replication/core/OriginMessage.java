@@ -23,10 +23,8 @@ public sealed interface OriginMessage {
     sealed interface ToOrigin extends OriginMessage {}
 
     /**
-     * Opens a channel's session. All pending publishes follow, and then new ones.
-     *
-     * @param source for dead letters, the incarnation of their source queue; otherwise 0
-     * @param sourceEpoch for dead letters, the epoch of the source's leader; otherwise 0
+     * Opens a channel's session. All pending publishes follow, and then new ones. For dead letters, {@code source} and
+     * {@code sourceEpoch} are the source queue's incarnation and epoch; otherwise they are 0.
      */
     record Open(ChannelKey channel, long epoch, long session, long source, long sourceEpoch) implements ToLeader {
         /** Opens a session for a client's channel. */
@@ -39,8 +37,7 @@ public sealed interface OriginMessage {
      * A single publish. A dead letter's message already carries its publish id.
      *
      * @param floor the channel's lowest number that is still pending for this queue
-     * @param firstEpoch the epoch in which the publish was first sent, possibly to another leader; 0 if this is the
-     *     first attempt; or {@link #BEFORE_ALL_EPOCHS}
+     * @param firstEpoch the epoch of the first attempt, 0 if this is the first, or {@link #BEFORE_ALL_EPOCHS}
      */
     record Publish(
             ChannelKey channel, long epoch, long session, long number, long floor, long firstEpoch, Message message)
@@ -57,9 +54,8 @@ public sealed interface OriginMessage {
     }
 
     /**
-     * The acks of a transaction, by message id. Confirmed like a publish with this number, once the settlement is on
-     * disk on all needed replicas. The origin resends it to a new leader, which treats already settled messages as
-     * acked.
+     * The acks of a transaction, by message id. Confirmed like a publish with this number, once they are on disk on all
+     * needed replicas. They are resent to a new leader, which treats already settled messages as acked.
      */
     record Settle(ChannelKey channel, long epoch, long session, long number, IdRangeSet ids) implements ToLeader {}
 
@@ -67,10 +63,8 @@ public sealed interface OriginMessage {
     record Close(ChannelKey channel, long epoch, long session, long number) implements ToLeader {}
 
     /**
-     * Reports that dead letters have permanently left their source. Has no response.
-     *
-     * @param source the incarnation of the source queue
-     * @param floor the id below which all messages have left the source as well
+     * Reports that these dead letters, and all messages below {@code floor}, have permanently left the queue with
+     * incarnation {@code source}. Has no response.
      */
     record DeadLettersSettled(
             ChannelKey channel, long epoch, long session, long source, MessageId floor, IdRangeSet deadLetters)
@@ -79,9 +73,6 @@ public sealed interface OriginMessage {
     /** Confirms or nacks all pending publishes of the channel in an inclusive range of numbers. */
     record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
 
-    /**
-     * Rejects a session, because this node does not lead the epoch, is refusing publishes, or does not have the
-     * session. The origin must open a new one.
-     */
+    /** Rejects a session that is unknown, has the wrong epoch, or cannot publish now. The origin must open another. */
     record NotLeader(ChannelKey channel, long epoch, long session) implements ToOrigin {}
 }

@@ -1,9 +1,6 @@
 package io.leveret.node.cluster.replication.core;
 
-/**
- * The side effects that an {@link OriginCore} delegates to its node. All methods are called on the channel's executor
- * and must not block.
- */
+/** The side effects of an {@link OriginCore}. All methods are called on the channel's executor and must not block. */
 public interface OriginOutput {
     /** Sends a message to the local or remote leader, after everything that was sent to it earlier. */
     void send(int leader, OriginMessage.ToLeader message);

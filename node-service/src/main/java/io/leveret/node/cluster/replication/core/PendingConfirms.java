@@ -27,10 +27,8 @@ final class PendingConfirms {
     }
 
     /**
-     * Appends a publish.
-     *
-     * @param awaitedEvent the event that must be committed; must not precede that of the previous publish
-     * @param previous the channel's preceding publish number, since only adjacent confirms can be coalesced
+     * Appends a publish. {@code awaitedEvent} must not precede that of the last one. {@code previous} is the channel's
+     * preceding publish number, since only adjacent confirms can be coalesced.
      */
     void add(MessageId awaitedEvent, OriginChannel channel, long number, long previous) {
         if (count == epochs.length) {

@@ -31,18 +31,12 @@ import java.util.concurrent.TimeUnit;
  * announcement.
  */
 public final class PlannedMove {
-    /** The timeouts used in production. */
     public static final Timeouts DEFAULT_TIMEOUTS =
             new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
-    /**
-     * Maximum number of id ranges in an announcement. Beyond it, the ranges are merged into one per epoch, so some
-     * undelivered messages are flagged as redelivered.
-     */
+    /** Above this many ranges, an announcement has one per epoch, which flags undelivered messages as redelivered. */
     static final int MAX_ID_RANGES = 4096;
 
     /**
-     * The timeouts of a planned move.
-     *
      * @param drainNanos how long consumers may take to settle their deliveries; the next leader redelivers the rest
      * @param cancelAfterNanos the time from the start of the move until it is cancelled, if no replica has taken over
      */
@@ -78,11 +72,7 @@ public final class PlannedMove {
         this.rules = core.rules();
     }
 
-    /**
-     * Starts a move, unless one is already in progress.
-     *
-     * @param forShutdown whether the node is stopping, in which case the move does not time out
-     */
+    /** Starts a move, unless one is already in progress. A move for shutdown does not time out. */
     void start(long nowNanos, boolean forShutdown) {
         isShutdown |= forShutdown;
         if (phase == Phase.IDLE || phase == Phase.CANCELLING) {
@@ -111,10 +101,8 @@ public final class PlannedMove {
     }
 
     /**
-     * Advances the state machine. Call after each batch, and periodically.
-     *
-     * @param hasSuccessor whether another in-sync replica could lead
-     * @return whether the leadership may be transferred now
+     * Advances the state machine, and returns whether the leadership may be transferred now. Call after each batch, and
+     * periodically. {@code hasSuccessor} is whether another in-sync replica could lead.
      */
     boolean advance(long nowNanos, boolean hasSuccessor) {
         long elapsed = nowNanos - startNanos;

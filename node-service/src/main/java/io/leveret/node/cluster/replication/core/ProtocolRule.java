@@ -2,8 +2,7 @@ package io.leveret.node.cluster.replication.core;
 
 /**
  * The rules of the replication protocol. All are enabled in production. The simulation disables one at a time, to prove
- * that it detects the resulting violation. For what breaks without each rule, see docs/internals/replication.md,
- * "Rules".
+ * that it detects the violation. See docs/internals/replication.md, "Rules".
  */
 enum ProtocolRule {
     /** An origin resends pending publishes to a new leader in their original order. */
@@ -92,10 +91,7 @@ enum ProtocolRule {
     INHERITED_DEAD_LETTERS_ARE_FLAGGED,
     /** A target queue ignores a source's leader once it has seen a later one. */
     FORMER_SOURCES_ARE_REFUSED,
-    /**
-     * A resent publish is flagged as redelivered, unless every leader change since its first attempt was a planned
-     * move.
-     */
+    /** A resend is flagged as redelivered, unless every leader change since its first attempt was a planned move. */
     ORDER_SINCE_FIRST_SENDING,
     /** A leader stops delivering once it has announced the delivered messages for a planned move. */
     MOVE_STOPS_DELIVERIES,

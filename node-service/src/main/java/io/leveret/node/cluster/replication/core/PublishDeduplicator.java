@@ -60,9 +60,8 @@ final class PublishDeduplicator {
     }
 
     /**
-     * Accepts a new message, and flags it as resent if a failed leader may have delivered it. That is impossible if
-     * every leader change since its first attempt was a planned move, because this leader then has everything its
-     * predecessors accepted.
+     * Accepts a new message, flagged as resent if a failed leader may have delivered it. If all leader changes since
+     * its first attempt were planned moves, none has: this leader has everything that its predecessors accepted.
      */
     private @Nullable MessageId accept(OriginMessage.Publish publish, PublishId publishId) {
         long firstEpoch = publish.firstEpoch();

@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Synchronises a leader's mirrors. In-sync replicas are adopted. All others are cut, compared and backfilled, and then
- * proposed for the in-sync set. An abandoned replica is merged first ({@link MergeBack}). See
- * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join". {@link MirrorSession}
- * describes the stages.
+ * Synchronises a leader's mirrors. In-sync replicas are adopted. All others are cut, compared, backfilled, and then
+ * proposed for the in-sync set; an abandoned one is merged first. See {@link MirrorSession}, {@link MergeBack}, and
+ * docs/internals/replication.md, "Adopt and truncate" and "Cut, compare, backfill and join".
  *
  * <p>Owned by the queue's executor. Bounds per mirror: one comparison of up to {@link ReplicaDiff#MAX_ID_RANGES} id
  * ranges, {@link #MAX_BACKFILLS_IN_FLIGHT} backfills in flight, and the ids of its missing messages.
@@ -307,10 +306,7 @@ final class Reconciliation {
         }
     }
 
-    /**
-     * Returns whether no mirror lacks messages. A live mirror without a session, as at the start of an epoch, may still
-     * lack some.
-     */
+    /** Returns whether no mirror lacks messages. A live mirror that has no session yet may still lack some. */
     private boolean isSynchronised() {
         return inSync.placement().liveMirrorCount() <= inSync.sessions().size()
                 && inSync.sessions().stream().allMatch(session -> session.isCompared && session.missingIds.isEmpty());
@@ -368,10 +364,7 @@ final class Reconciliation {
                 && (isOnDisk || !rules.isEnabled(ProtocolRule.JOIN_NEEDS_FSYNC));
     }
 
-    /**
-     * Ends the freeze when every replica is in sync with this leader. Then no replica can bring a duplicate or a lost
-     * message any more.
-     */
+    /** Ends the freeze once all replicas are in sync, as none can then bring back a duplicate or a lost message. */
     void maybeThaw() {
         DedupeTables dedupe = state.dedupe();
         if ((dedupe.frozenEpoch() == 0 && !dedupe.hasResent())

@@ -96,10 +96,8 @@ public final class ReplicaCheckpoint {
     }
 
     /**
-     * Writes the checkpoint. May be called repeatedly and from any thread, even while the state changes.
-     *
-     * @param sink receives the checkpoint in chunks, because it may not fit into memory; each chunk is only valid
-     *     during the call
+     * Writes the checkpoint in chunks, because it may not fit into memory. Each chunk is only valid during the call to
+     * the sink. May be called repeatedly and from any thread, even while the state changes.
      */
     public void write(Consumer<ByteBuffer> sink) {
         RecordWriter out = new RecordWriter(CHUNK_BYTES, sink);
@@ -171,18 +169,12 @@ public final class ReplicaCheckpoint {
         writeEntries(out, removed);
     }
 
-    /**
-     * A state that is being recovered. Call {@link #supplyPosition} for each earlier record that has a message, to
-     * supply its position. The later records can then be applied.
-     */
+    /** A state being recovered. Call {@link #supplyPosition} for each earlier message, then apply the later records. */
     public static final class Restored {
         private final ReplicaState state;
         private final Map<MessageId, TailEvent> eventsByRemovedId = new HashMap<>();
 
-        /**
-         * @param in exactly the output of {@link ReplicaCheckpoint#write}
-         * @throws CodecException if the input is not a valid checkpoint
-         */
+        /** Reads the output of {@link ReplicaCheckpoint#write}. Throws {@link CodecException} if it is invalid. */
         public Restored(RecordReader in) {
             in.expectVersion("checkpoint of version", VERSION);
             MessageId end = in.getId();

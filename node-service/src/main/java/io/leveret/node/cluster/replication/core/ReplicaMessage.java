@@ -36,21 +36,12 @@ public sealed interface ReplicaMessage {
         SessionId session();
     }
 
-    /**
-     * Identifies a session.
-     *
-     * @param boot the boot number of the mirror's node
-     * @param generation the mirror's generation
-     * @param helloNumber the sequence number of the Hello, starting at 1 and unique within the boot
-     */
+    /** Identifies a session by the mirror's boot, its generation, and its Hello's number in that boot (from 1). */
     record SessionId(long boot, long generation, long helloNumber) {}
 
     /**
-     * Requests a session.
-     *
-     * @param epochEnds the events that the mirror has applied
-     * @param baseEnd the mirror's last event that is known to be committed
-     * @param tail the ids of the events after that one
+     * Requests a session. {@code epochEnds} has the mirror's applied events, {@code baseEnd} is the last one known to
+     * be committed, and {@code tail} has the ids of those after it.
      */
     record Hello(long epoch, SessionId session, EpochEndIndexes epochEnds, MessageId baseEnd, IdRangeSet tail)
             implements ToLeader {}
@@ -59,8 +50,7 @@ public sealed interface ReplicaMessage {
     record Adopt(long epoch, SessionId session, MessageId truncationPoint, MessageId committed) implements ToMirror {}
 
     /**
-     * Starts synchronising a mirror. It receives all events after {@code end}, and replies with a Held so that older
-     * messages can be compared.
+     * Starts synchronising a mirror, which receives all events after {@code end} and reports its older ones in a Held.
      *
      * @param transientDuplicates the ids that are only known to the leader while it holds a transient duplicate
      */
@@ -86,9 +76,8 @@ public sealed interface ReplicaMessage {
             implements ToLeader {}
 
     /**
-     * The response to a Held. It may cover only the first part of the reported range.
-     *
-     * @param controlNumber the sequence number among the session's Compared, Backfill and Drop messages
+     * The response to a Held, which may cover only the first part of its range. {@code controlNumber} counts the
+     * session's Compared, Backfill and Drop messages.
      */
     record Compared(
             long epoch,
@@ -110,25 +99,15 @@ public sealed interface ReplicaMessage {
     /** Messages that the mirror lacks. */
     record Backfill(long epoch, SessionId session, long controlNumber, List<MessageCopy> copies) implements ToMirror {}
 
-    /**
-     * Instructs a formerly abandoned replica to drop the messages that the leader does not have, now that the merge is
-     * safely stored.
-     */
+    /** Instructs a merged replica to drop the messages that the leader lacks, once the merge is safely stored. */
     record Drop(long epoch, SessionId session, long controlNumber, IdRangeSet ids) implements ToMirror {}
 
-    /**
-     * Ends the session of a mirror with too many unacknowledged events. On receipt, the mirror has everything that was
-     * sent earlier, and requests a new session.
-     */
+    /** Ends a session with too many unacked events. The mirror then has all that was sent, and requests a new one. */
     record Ended(long epoch, SessionId session) implements ToMirror {}
 
     /**
-     * Acknowledges how much of the log the mirror has received and has on disk.
-     *
-     * @param received the last event received
-     * @param durable the last event on disk, or ZERO until the start of the session is on disk
-     * @param controlCount the number of control messages received in this session
-     * @param durableControlCount the number of those that are on disk
+     * Acknowledges the last event and the number of control messages that the mirror has received in this session, and
+     * has on disk. {@code durable} is ZERO until the start of the session is on disk.
      */
     record ReplicationAck(
             long epoch,

@@ -67,10 +67,8 @@ public final class ReplicaMessageCodec {
     }
 
     /**
-     * Adds a length-prefixed record to the buffers of a frame. The message body becomes the last buffer.
-     *
-     * @param head the output of {@link ReplicaRecordCodec#writeHead}, which is copied
-     * @return the length of the record
+     * Adds a length-prefixed record to a frame's buffers, and returns its length. Copies {@code head}, the output of
+     * {@link ReplicaRecordCodec#writeHead}. The message body becomes the last buffer.
      */
     public static int addRecord(List<ByteBuffer> buffers, ByteBuffer head, @Nullable Message message) {
         int headBytes = head.remaining() + (message == null ? 0 : message.header().length);

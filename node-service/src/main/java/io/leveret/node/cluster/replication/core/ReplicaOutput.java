@@ -7,9 +7,8 @@ import java.util.List;
 /** The side effects that a replica delegates to its node. Called on the queue's executor; must not block. */
 public interface ReplicaOutput {
     /**
-     * Appends a record to the replica's journal stream. The implementation must report the number of records on disk to
-     * {@link ReplicaState#markDurable}, and must set the journal position of each live message. Not called for
-     * non-durable queues or transient messages.
+     * Appends a record to the journal. Must report the number of records on disk to {@link ReplicaState#markDurable},
+     * and set the journal position of each live message. Not called for non-durable queues or transient messages.
      */
     void append(ReplicaRecord record);
 
@@ -19,10 +18,7 @@ public interface ReplicaOutput {
     /** Sends a message to another replica, after everything that was sent to it earlier. */
     void send(int node, ReplicaMessage message);
 
-    /**
-     * Reads the messages that the leader has requested for a merge, and passes them to {@link MirrorCore#onBodiesRead},
-     * synchronously or asynchronously.
-     */
+    /** Reads the messages for a merge, and passes them to {@link MirrorCore#onBodiesRead}, now or later. */
     default void readForMerge(ReplicaMessage.SessionId session, IdRangeSet coveredIds, List<LiveMessage> messages) {
         throw new IllegalStateException("only a mirror reads messages for a merge");
     }

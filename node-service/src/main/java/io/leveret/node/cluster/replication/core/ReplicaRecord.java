@@ -36,10 +36,8 @@ public sealed interface ReplicaRecord {
     record Purged(MessageId id, QueueEvent.Purged event, IdRangeSet excludedIds) implements Event {}
 
     /**
-     * Puts a message that a lossy promotion left behind back into its original position.
-     *
-     * @param isFromActive whether the message comes from the active cluster instead, in which case it is added even if
-     *     it was settled locally
+     * Puts a message that a lossy promotion left behind back into its original position. If {@code isFromActive}, it
+     * comes from the active cluster instead, and is added even if it was settled locally.
      */
     record Merged(MessageId id, MessageCopy copy, boolean isFromActive) implements Event {
         public Merged(MessageId id, MessageCopy copy) {
@@ -47,10 +45,7 @@ public sealed interface ReplicaRecord {
         }
     }
 
-    /**
-     * Marks ids that the leader never had as settled, as reported by another replica. This prevents them from being
-     * merged from a third replica.
-     */
+    /** Marks ids that another replica has settled and the leader never had, so that no third replica merges them. */
     record SettledElsewhere(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
@@ -60,16 +55,12 @@ public sealed interface ReplicaRecord {
     record TransientDuplicates(MessageId id, IdRangeSet ids) implements Event {}
 
     /**
-     * The first event after a lossy promotion. From then on, the dedupe tables retain all entries with older ids,
-     * regardless of the floors.
-     *
-     * @param lossyEpoch the epoch that the promotion started
+     * The first event after the lossy promotion that started {@code lossyEpoch}. From then on, the dedupe tables retain
+     * all entries with older ids, regardless of the floors.
      */
     record Freeze(MessageId id, long lossyEpoch) implements Event {}
 
-    /**
-     * Ends the freeze and clears the record of resent publishes, once every replica is in sync and none is abandoned.
-     */
+    /** Ends the freeze and clears the resent publishes, once every replica is in sync and none is abandoned. */
     record Thaw(MessageId id) implements Event {}
 
     /**
@@ -88,25 +79,16 @@ public sealed interface ReplicaRecord {
     /** Records that an accepted publish was resent, so another replica may have a duplicate of its message. */
     record Resent(MessageId id, PublishId publishId, MessageId acceptedId) implements Event {}
 
-    /**
-     * Records that a channel has closed.
-     *
-     * @param isLost whether its node restarted, in which case its last publishes may also have reached other leaders
-     */
+    /** Closes a channel. If {@code isLost}, its node restarted, and other leaders may have its last publishes too. */
     record ChannelClosed(MessageId id, ChannelKey channel, boolean isLost) implements Event {}
 
     /**
-     * Records that dead letters have permanently left their source, and will not be resent.
-     *
-     * @param source the incarnation of the source queue
-     * @param floor the id below which all messages have left the source as well
+     * Records that these dead letters, and all messages below {@code floor}, have permanently left the queue with
+     * incarnation {@code source}, and will not be resent.
      */
     record DeadLettersSettled(MessageId id, long source, MessageId floor, IdRangeSet deadLetters) implements Event {}
 
-    /**
-     * Lists the publishes of the transient messages that the next event settles. No other record contains them, and
-     * their origins may still resend them.
-     */
+    /** The publish ids of the transient messages that the next event settles, which origins may still resend. */
     record SettledTransients(List<Publish> publishes) implements Local {
         record Publish(PublishId publishId, MessageId id, boolean isResent) {}
     }
@@ -118,10 +100,8 @@ public sealed interface ReplicaRecord {
     record Truncated(MessageId lastEvent) implements Local {}
 
     /**
-     * Records the start of a cut: the replica took over its leader's epoch ends and dedupe tables, and its tail became
-     * part of its base. Its messages are compared next.
-     *
-     * @param end the leader's last event
+     * Records the start of a cut: the replica took over its leader's last event id, epoch ends and dedupe tables, and
+     * its tail became part of its base. Its messages are compared next.
      */
     record CutBegun(MessageId end, EpochEndIndexes epochEnds, DedupeTables dedupeTables) implements Local {}
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *  9 closed               id node boot channel lost(1)
  * 10 transient duplicates id runs
  * 11 dead letters settled id source floor runs        floor is an id
- * 12 move announced       id begun(1) since syncWanted(1) runs
+ * 12 move announced       id isStart(1) plannedSinceEpoch isSyncRequested(1) runs
  * 13 copied               entry id event              as merged, from the active cluster
  * 16 truncated            id
  * 17 cut begun            id ends dedupe
@@ -124,10 +124,8 @@ public final class ReplicaRecordCodec {
     }
 
     /**
-     * Writes the record without the header and body of its message.
-     *
-     * @return the length of the prefix that {@link #decodeEntry} needs to describe the message, or 0 if there is no
-     *     message
+     * Writes the record without the header and body of its message. Returns the length of the prefix that
+     * {@link #decodeEntry} needs, or 0 if there is no message.
      */
     public static int writeHead(RecordWriter out, ReplicaRecord record) {
         int start = out.length();

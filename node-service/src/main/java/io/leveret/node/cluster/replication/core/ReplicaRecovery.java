@@ -25,12 +25,7 @@ public final class ReplicaRecovery {
 
     private ReplicaRecovery() {}
 
-    /**
-     * Applies the next record.
-     *
-     * @param position the record's position in the journal
-     * @throws CodecException if the record is inconsistent with the preceding ones
-     */
+    /** Applies the record at a journal position. Throws {@link CodecException} if it contradicts the earlier ones. */
     public static void apply(ReplicaState state, ReplicaRecord record, long position) {
         if (record instanceof Event event) {
             apply(state, event, position);
@@ -81,10 +76,7 @@ public final class ReplicaRecovery {
         }
     }
 
-    /**
-     * Salvages the message, if any and if unknown, from a record that cannot be applied because earlier records are
-     * lost.
-     */
+    /** Salvages any unknown message from a record that cannot be applied because earlier records are lost. */
     public static void salvage(ReplicaState state, ReplicaRecord record, long position) {
         MessageCopy copy = ReplicaRecordCodec.copyOf(record);
         if (copy != null) {
@@ -93,9 +85,8 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * Salvages a message that is newer than the last readable checkpoint. It may have been settled since.
-     *
-     * @return whether the state now refers to this record
+     * Salvages a message that is newer than the last readable checkpoint, and may have been settled since. Returns
+     * whether the state now refers to this record.
      */
     public static boolean salvage(ReplicaState state, LiveMessage entry, long position) {
         if (state.knownIds().contains(entry.id())) {
@@ -106,10 +97,8 @@ public final class ReplicaRecovery {
     }
 
     /**
-     * Completes the recovery and commits the tail. A restarted replica is not in sync, so no leader will truncate it.
-     *
-     * @return the checkpoint's messages whose records are unreadable; they become unknown, so that another replica can
-     *     resend them
+     * Completes the recovery and commits the tail: a restarted replica is not in sync, so no leader will truncate it.
+     * Returns the checkpoint's unreadable messages, which become unknown so that another replica can resend them.
      */
     public static IdRangeSet finish(ReplicaState state) {
         state.commit(state.end(), NO_OP, event -> {});

@@ -5,12 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue's placement in the form that its replicas need, together with the boot numbers of all nodes. Nodes are
- * identified by their numbers in the metadata.
+ * A queue's placement as its replicas need it, with the boots of all nodes. Nodes are identified by number.
  *
  * @param leader the leader's node number, or {@link #NO_NODE}
  * @param lossyEpoch the epoch started by a lossy promotion, or 0 if there is none
- * @param boots the boot number of every node in the metadata
  */
 public record ReplicaSet(
         long incarnation,
@@ -21,7 +19,7 @@ public record ReplicaSet(
         long lossyEpoch,
         List<Replica> replicas,
         Map<Integer, Long> boots) {
-    /** The node number that represents the absence of a leader. */
+    /** The node number that stands for no leader. */
     public static final int NO_NODE = -1;
 
     /** One replica and the state of its node. */

@@ -43,10 +43,7 @@ import org.jspecify.annotations.Nullable;
  * message is settled only once.
  */
 public final class ReplicaState {
-    /**
-     * Number of committed events after which a {@link ReplicaRecord.Committed} is journalled. Recovery keeps about this
-     * many committed events in its tail. At this interval the overhead is negligible.
-     */
+    /** Events per journalled {@link ReplicaRecord.Committed}. Recovery keeps about this many in its tail. */
     static final int COMMIT_RECORD_INTERVAL = 1024;
 
     private final QueueState queue = new QueueState();
@@ -146,10 +143,7 @@ public final class ReplicaState {
         return dedupe;
     }
 
-    /**
-     * Returns the number of messages that this replica is known to lack, according to its last comparison. Messages
-     * published after it lost its leader are not counted.
-     */
+    /** Returns how many messages this replica lacked at its last comparison. Later publishes are not counted. */
     public long missingCount() {
         return epochEnds.ids().minus(knownIds).size();
     }
@@ -194,11 +188,7 @@ public final class ReplicaState {
         }
     }
 
-    /**
-     * Journals a record that was just applied, unless it is not needed after a restart.
-     *
-     * @param previousEnd the last event before the record was applied
-     */
+    /** Journals a record just applied after {@code previousEnd}, unless it is not needed after a restart. */
     public void writeToJournal(ReplicaRecord record, MessageId previousEnd, ReplicaOutput output) {
         if (!isDurable || !JournalRecordFilter.shouldJournal(record)) {
             return;
@@ -325,10 +315,8 @@ public final class ReplicaState {
     }
 
     /**
-     * Commits all events up to the given id.
-     *
-     * @param onReleased called for each removed message that a truncation can no longer restore
-     * @param onCommitted called for each newly committed event
+     * Commits all events up to the given id, and passes each to {@code onCommitted}. Calls {@code onReleased} for each
+     * removed message that a truncation can no longer restore.
      */
     void commit(MessageId upTo, Consumer<LiveMessage> onReleased, Consumer<Event> onCommitted) {
         TailEvent first = tail.peekFirst();
@@ -365,11 +353,7 @@ public final class ReplicaState {
         return copy;
     }
 
-    /**
-     * Undoes all events after the given id, newest first.
-     *
-     * @param onReleased called for each message that those events had published
-     */
+    /** Undoes all events after the given id, newest first, and releases the messages that they published. */
     public void truncate(MessageId lastRetained, Consumer<LiveMessage> onReleased) {
         TailEvent last = tail.peekLast();
         while (last != null && last.event.id().compareTo(lastRetained) > 0) {

@@ -3,9 +3,8 @@ package io.leveret.node.cluster.replication.core;
 import java.util.List;
 
 /**
- * Selects the next leader for a planned move, and proposes it once the {@link PlannedMove} is ready. A move requested
- * by the placement controller names an in-sync replica. At shutdown, any in-sync replica will do. Deterministic; owned
- * by the queue's executor.
+ * Selects the next leader for a {@link PlannedMove}, and proposes it when the move is ready. The placement controller
+ * names an in-sync replica; at shutdown, any will do. Deterministic; owned by the queue's executor.
  */
 public final class SuccessorSelector {
     private final MetadataProposals proposals;

@@ -49,11 +49,7 @@ public final class TailEvent {
         removed.add(entry);
     }
 
-    /**
-     * Attaches a message that was backfilled after this event had settled it.
-     *
-     * @return false if the message was not settled by this event
-     */
+    /** Attaches a message that was backfilled after this event settled it. Returns false if this event did not. */
     boolean attachBackfilled(LiveMessage entry) {
         if (newlyKnownIds == null || !newlyKnownIds.contains(entry.id())) {
             return false;
@@ -63,10 +59,7 @@ public final class TailEvent {
         return true;
     }
 
-    /**
-     * Sets the journal position of the message last passed to {@link #attachBackfilled}, so that an undo restores it
-     * with that position.
-     */
+    /** Sets the journal position of the message last passed to {@link #attachBackfilled}, for use by an undo. */
     public static void updateBackfilledPosition(Deque<TailEvent> tail, LiveMessage positioned) {
         for (Iterator<TailEvent> newestFirst = tail.descendingIterator(); newestFirst.hasNext(); ) {
             List<LiveMessage> removed = newestFirst.next().removed;

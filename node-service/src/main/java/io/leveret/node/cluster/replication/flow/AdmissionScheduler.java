@@ -10,14 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes that the leaders on this node have accepted but a replica's node has not stored yet. Each node,
- * including this one, has one window that all queues share. This bounds the send queues of the links and the journal
- * buffers at both ends.
+ * Limits the bytes that this node's leaders have accepted but a replica's node has not stored yet. Each node, including
+ * this one, has one window for all queues. This bounds the links' send queues and the journal buffers at both ends.
  *
  * <p>Waiting queues are served by byte-based fair queueing, so a small publish overtakes a wide fanout of large ones. A
- * full window delays only the queues that need that node.
- *
- * <p>Deterministic and thread-safe. Bound: one request per queue.
+ * full window delays only the queues that need that node. Deterministic. Thread-safe. Bound: one request per queue.
  */
 public final class AdmissionScheduler {
     private static final Comparator<Request> ORDER = Comparator.<Request>comparingLong(request -> request.finishTime)
@@ -117,10 +114,8 @@ public final class AdmissionScheduler {
     }
 
     /**
-     * Queues a request for capacity.
-     *
-     * @param bytes at most the {@link #cost} of the largest message
-     * @param onGranted may run on any thread with the scheduler's lock held, so it must only hand off the request
+     * Queues a request for at most the {@link #cost} of the largest message. {@code onGranted} may run on any thread
+     * with the scheduler's lock held, so it must only hand off the request.
      */
     public synchronized Request submit(List<Window> windows, long bytes, Consumer<Request> onGranted) {
         Request request = new Request(windows, bytes, virtualTime + bytes, nextSequence++, onGranted);

@@ -47,10 +47,8 @@ public final class MirrorWindows {
     }
 
     /**
-     * Reserves capacity for events before they are sent.
-     *
-     * @param isAdmitted whether admission has already reserved capacity for the events on the mirror's node
-     * @return false if the window is full, in which case nothing more is sent in this session
+     * Reserves capacity for events, or returns false if the window is full, after which the session gets no more.
+     * {@code isAdmitted} means that admission has already reserved capacity on the mirror's node.
      */
     public boolean tryAdd(MirrorSession session, InFlightBatches.Batch batch, boolean isAdmitted) {
         Window window = windows.computeIfAbsent(session.node(), node -> new Window(peerBacklog.counter(node), session));

@@ -46,10 +46,7 @@ public final class PeerBacklogTracker {
         }
     }
 
-    /**
-     * Returns whether a modest network and disk could still be busy with the data sent to the node. If so, its lag does
-     * not indicate a problem.
-     */
+    /** Returns whether a modest network and disk could still be busy with the node's data, which excuses its lag. */
     public boolean isBusy(int node) {
         Long deadline = busyUntil.get(node);
         return deadline != null && deadline - clock.getAsLong() > BUSY_BYTES * NANOS_PER_BYTE;
@@ -64,7 +61,6 @@ public final class PeerBacklogTracker {
         return bytes < BUSY_BYTES ? 0 : bytes * SLOW_NANOS_PER_BYTE;
     }
 
-    /** Returns the node's backlog counter. */
     AtomicLong counter(int node) {
         return backlogByNode.computeIfAbsent(node, key -> new AtomicLong());
     }

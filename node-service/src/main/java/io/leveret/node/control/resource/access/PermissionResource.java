@@ -122,10 +122,8 @@ public final class PermissionResource {
     }
 
     /**
-     * Returns the pattern if it is a supported regular expression, and rejects the request otherwise.
-     *
-     * @param field the permission that the pattern is for: configure, write or read
-     * @param expander expands the variables in the pattern before it is validated
+     * Returns the pattern, or rejects the request if it is not a supported regular expression once its variables are
+     * expanded. {@code field} is configure, write or read.
      */
     public static String validatePattern(String field, String pattern, UnaryOperator<String> expander) {
         PolicyValidation.checkPattern(expander.apply(pattern)).ifPresent(error -> {

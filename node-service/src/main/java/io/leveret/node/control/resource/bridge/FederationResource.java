@@ -60,7 +60,7 @@ public final class FederationResource {
         return links;
     }
 
-    /** Lists the links of the matching vhosts, including those that are not running or whose node does not respond. */
+    /** Lists the links of the matching vhosts, including stopped ones and those on unresponsive nodes. */
     private List<FederationLinkView> listLinks(Predicate<VhostName> vhostFilter) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();

@@ -58,9 +58,7 @@ public final class ShovelList {
                 .toList();
     }
 
-    /**
-     * Lists the shovels of the matching vhosts, including those that are not running or whose node does not respond.
-     */
+    /** Lists the shovels of the matching vhosts, including stopped ones and those on unresponsive nodes. */
     List<ShovelView> list(Predicate<VhostName> filter) {
         ClusterImage image = resources.cluster().image();
         Map<Key, ShovelView> dynamicShovels = new HashMap<>();

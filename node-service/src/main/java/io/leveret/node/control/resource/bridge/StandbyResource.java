@@ -21,10 +21,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Routes that show and change the roles of vhosts in an active/passive cluster pair: see
- * docs/operating/active-passive.md.
- */
+/** Routes for the roles of vhosts in an active/passive cluster pair: see docs/operating/active-passive.md. */
 public final class StandbyResource {
     private final ResourceContext resources;
     private final StandbyList standbys;

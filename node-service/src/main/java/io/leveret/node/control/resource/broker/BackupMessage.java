@@ -12,12 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message in the backup format, or one part of a large message.
- *
- * @param properties the wire encoding of the properties, in Base64
- * @param body the body in chunks, each in Base64
- * @param due the due time of a delayed message, in epoch milliseconds
- * @param part the position of these chunks in the body; null if they are the whole body
+ * A message in the backup format, or one part of a large message. The wire-encoded properties and each body chunk are
+ * in Base64. {@code due} is a delayed message's due time in epoch milliseconds. {@code part} is null for a whole body.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record BackupMessage(

@@ -33,12 +33,9 @@ import tools.jackson.databind.JsonNode;
 
 /** Routes that read a queue's messages page by page, and restore such pages. Operator only. */
 public final class BackupResource {
-    /** A larger body is read in parts. */
+    /** Bodies larger than this are read in parts. */
     private static final int PART_BYTES = 16 << 20;
-    /**
-     * Body limit for callers that do not support parts. They restore a message in one request, which holds at most 64
-     * MiB of Base64.
-     */
+    /** Body limit for callers that cannot use parts, and so restore in one request of at most 64 MiB of Base64. */
     private static final int MAX_UNSPLIT_BODY_BYTES = 32 << 20;
 
     private static final int GONE = 410;
@@ -89,11 +86,7 @@ public final class BackupResource {
         return new ControlApiException(GONE, "gone", "the queue no longer exists");
     }
 
-    /**
-     * Forwards the request to the queue's leader, or returns null if this node is the leader.
-     *
-     * @param action the last path segment, including the query string
-     */
+    /** Forwards {@code action} (last path segment and query) to the leader. Returns null if this node leads. */
     private @Nullable HandlerResponse forwardToLeader(
             ControlRequest request, QueuePlacement queue, String action, byte[] body) {
         NodeName leader = queue.leader();

@@ -10,9 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles a large message body that a restore sends in parts. A part that does not continue the body is ignored;
- * the sender then finds that the message was not restored, and resends it. Thread-safe. Bound: one body, released if
- * its sender stays idle.
+ * Reassembles a large body that a restore sends in parts. An out-of-order part is ignored; the sender then sees that
+ * the message was not restored, and resends it. Thread-safe. Bound: one body, released when idle.
  */
 final class BodyAssembler {
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);

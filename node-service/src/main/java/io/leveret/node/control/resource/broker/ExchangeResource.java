@@ -132,7 +132,6 @@ public final class ExchangeResource {
         return lengths;
     }
 
-    /** Collects the publish statistics of exchanges from all nodes. */
     private ExchangeStats collectStats(ControlRequest request, Set<Part> parts, Selection selection) {
         return new ExchangeStats(
                 request.flag("disable_stats") ? List.of() : resources.cluster().reports(parts, selection));

@@ -51,12 +51,7 @@ final class MessageFetcher implements Subscriber {
         boolean tryReserve(long bytes);
     }
 
-    /**
-     * A fetched message.
-     *
-     * @param payload the body, truncated to the payload limit
-     * @param remaining number of ready messages that remain in the queue
-     */
+    /** A fetched message with its payload truncated. {@code remaining} counts the ready messages left in the queue. */
     record Fetched(
             long number,
             String exchange,
@@ -76,10 +71,7 @@ final class MessageFetcher implements Subscriber {
         }
     }
 
-    /**
-     * Fetches messages until the count is reached, the queue is empty, or the budget is exhausted. The stage fails if
-     * not even the first message fits.
-     */
+    /** Fetches up to {@code count} messages within the budget. The stage fails if not even the first one fits. */
     CompletionStage<List<Fetched>> fetch(int count, Settlement settlement) {
         SubscriptionOptions options = new SubscriptionOptions("control", "control", false, false, 0, true, Map.of());
         queue.subscribe(this, options)

@@ -110,9 +110,7 @@ public final class MessageResource {
         return routed.queues().isEmpty() ? new PublishAnswer(false, null) : new PublishAnswer(true, refused == 0);
     }
 
-    /**
-     * Rejects the request if publishers are blocked. Waiting for the alarm to clear would tie up a thread and the body.
-     */
+    /** Rejects the request if publishers are blocked, because waiting would tie up a thread and the body. */
     static void refuseIfBlocked(PublishPath path) {
         String reason = path.blockedReason();
         if (reason != null) {

@@ -94,7 +94,7 @@ public final class MoveResource {
                 forwarder.requireLeader(queue), request, path, () -> startLocally(queue, spec, author));
     }
 
-    /** Returns the requesting user. A forwarded request is sent as the operator, with the user in the query string. */
+    /** Returns the calling user. A forwarded request is sent as the operator, with the user in the query string. */
     private @Nullable Login author(ControlRequest request) {
         String encoded = request.query().get(AUTHOR);
         return request.login() != null || encoded == null

@@ -56,7 +56,7 @@ public final class OverviewResource {
                 .add("GET", "nodes/{node}", this::node);
     }
 
-    /** Users tagged monitoring or administrator get totals for the whole cluster, and others for their own vhosts. */
+    /** Returns cluster-wide totals to users tagged monitoring or administrator, and to others those of their vhosts. */
     private HandlerResponse overview(ControlRequest request) {
         ClusterView cluster = resources.cluster();
         ClusterImage image = cluster.image();

@@ -23,9 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the scopes to store with an external user's parameter, because the backend cannot be queried later. They
- * comprise the scopes that the login already carries, and the backend's decisions for the resources that the parameter
- * names. Blocks while querying the backend.
+ * Computes the scopes to store with an external user's parameter, because the backend cannot be queried later: those of
+ * the login, plus the backend's decisions for the resources that the parameter names. May block.
  */
 final class ParameterGrant {
     private static final Glob SERVER_NAMED_QUEUES = new Glob(List.of("amq.gen-", ""));
@@ -67,10 +66,7 @@ final class ParameterGrant {
         return vhosts;
     }
 
-    /**
-     * Recursively collects the names under keys such as {@code src-queue}, {@code x-dead-letter-exchange} and
-     * {@code dest-exchange-key}.
-     */
+    /** Recursively collects the names under keys such as {@code src-queue} and {@code dest-exchange-key}. */
     private void collectNames(String key, Object value) {
         if (value instanceof Map<?, ?> map) {
             map.forEach((field, child) -> collectNames(String.valueOf(field), Objects.requireNonNullElse(child, 0)));

@@ -22,14 +22,13 @@ import org.jspecify.annotations.Nullable;
  * tag and access to the vhost. Deterministic.
  */
 final class ParameterPermissions {
-    /** The cluster name's own route requires an administrator, and tools identify clusters by the id. */
+    /** Only administrators may set these: the name's own route requires it, and tools identify clusters by the id. */
     private static final Set<String> ADMIN_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
     private final BridgePermissions bridgePermissions;
     private final PermissionChecker caller;
 
-    /** @param caller the permissions of the calling user */
     ParameterPermissions(Permissions permissions, PermissionChecker caller) {
         this.bridgePermissions = new BridgePermissions(permissions);
         this.caller = caller;
@@ -49,12 +48,10 @@ final class ParameterPermissions {
     }
 
     /**
-     * Authorises a change and returns the parameter to store. Pausing or resuming a shovel, or resubmitting the same
-     * value, keeps the original author, so the parameter does not gain the caller's permissions. The exceptions are
-     * that, by resubmitting the same value, the operator takes a parameter over and an external author renews its
+     * Authorises a change and returns the parameter to store. The creator of {@code requested} is the caller. Pausing
+     * or resuming a shovel, or resubmitting the same value, keeps the original author, so the parameter does not gain
+     * the caller's permissions. However, by resubmitting, the operator takes it over and an external author renews its
      * grant.
-     *
-     * @param requested the validated parameter, with the calling user as its creator
      */
     ParameterDefinition authorizeUpdate(ParameterDefinition requested, @Nullable ParameterDefinition current) {
         checkChange(current);

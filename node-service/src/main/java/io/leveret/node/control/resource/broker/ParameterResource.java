@@ -144,11 +144,7 @@ public final class ParameterResource {
         }
     }
 
-    /**
-     * Validates a parameter of a known component and returns its definition.
-     *
-     * @param creator null for the operator
-     */
+    /** Validates a parameter of a known component and returns its definition. A null creator means the operator. */
     public static ParameterDefinition parse(
             VhostName vhost, String component, String name, JsonNode value, @Nullable Creator creator) {
         if (!COMPONENTS.contains(component)) {

@@ -30,10 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyEffects {
     private static final int MAX_LISTED_QUEUES = 100;
 
-    /**
-     * Above this number of queues, cached statistics are used, because the form requests a preview at every pause in
-     * typing.
-     */
+    /** Above this queue count, cached statistics are used, because the form requests previews as the user types. */
     private static final int MAX_QUEUES_FOR_LIVE_STATS = 5_000;
 
     private final List<PolicyPreview.QueueChange> changes = new ArrayList<>();

@@ -50,10 +50,7 @@ record PolicyImpact(
                 || (oldSettings.isAtLeastOnce() && !newSettings.isAtLeastOnce());
     }
 
-    /**
-     * Whether mirroring guarantees are relaxed. Disabling mirroring is excluded: the preview shows it as dropped
-     * mirrors.
-     */
+    /** Whether mirroring guarantees are relaxed. Disabling mirroring is reported as dropped mirrors instead. */
     boolean weakensMirroring() {
         return oldMirroring != null
                 && newMirroring != null

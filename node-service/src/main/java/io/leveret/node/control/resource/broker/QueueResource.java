@@ -88,10 +88,7 @@ public final class QueueResource {
                 request, resources.cluster(), image, listedQueues(request, image, vhost), new Selection(vhost, null));
     }
 
-    /**
-     * Returns the queues to list. Internal queues are listed separately, because scripts purge and delete whatever a
-     * listing returns.
-     */
+    /** Returns either internal or ordinary queues, because scripts purge and delete whatever is listed. */
     private static Collection<QueueDefinition> listedQueues(
             ControlRequest request, ClusterImage image, VhostName vhost) {
         DefinitionsImage definitions = image.definitions();
@@ -290,11 +287,7 @@ public final class QueueResource {
                 request, "trace", leaders -> HandlerResponse.ok(Await.result(leaders.traceNext(name(request)))));
     }
 
-    /**
-     * Runs the handler if the queue's leader is local, and forwards the request to its node otherwise.
-     *
-     * @param suffix the last segment of the request path
-     */
+    /** Runs the handler if the leader is local, or else forwards to it. {@code suffix} is the last path segment. */
     private HandlerResponse atLeader(
             ControlRequest request, String suffix, Function<LocalLeaders, HandlerResponse> handler) {
         QueueName name = name(request);

@@ -30,10 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Routes that list, restore and discard the messages this node has set aside: see docs/operating/recovery.md. Operator
- * only.
- */
+/** Operator routes that list, restore and discard this node's set-aside messages: see docs/operating/recovery.md. */
 public final class SetAsideResource {
     private static final Logger LOG = LoggerFactory.getLogger(SetAsideResource.class);
 
@@ -105,10 +102,9 @@ public final class SetAsideResource {
     }
 
     /**
-     * One step of a restore. The caller sends each response back as the next request.
-     *
-     * @param vhost together with {@code name}, the target queue; null for the messages' original queue
-     * @param next the read position; if null, it is derived from the number of messages that the queue has received
+     * One step of a restore. The caller sends each response back as the next request. A null {@code vhost} or
+     * {@code name} selects the original queue. A null {@code next} resumes after the messages that the queue has
+     * already received.
      */
     record RestoreStep(
             @Nullable String vhost,

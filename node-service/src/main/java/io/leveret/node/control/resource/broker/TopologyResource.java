@@ -15,10 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Serves a vhost's topology for the diagram, either downstream of its exchanges or around the requested exchanges and
- * queues.
- */
+/** Serves a vhost's topology diagram: downstream of its exchanges, or around the requested exchanges and queues. */
 public final class TopologyResource {
     private final ResourceContext resources;
 

@@ -29,10 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/**
- * Routes for this process's log, threads, settings and host. Operator only. Most of them also work while the broker is
- * stopped or starting, when they are needed most.
- */
+/** Operator routes for the log, threads, settings and host. Most also work while the broker is stopped or starting. */
 public final class DiagnosticsResource {
     private final ResourceContext resources;
 

@@ -71,8 +71,7 @@ public final class ForgetResource {
                 node, atRisk.stream().filter(acceptedLosses(request).negate()).toList(), "--force");
         MetadataStore store = resources.requireWritable().store();
         if (image.node(node) == null) {
-            // The node has never been up, but ForgetNode needs a record. Register it as a witness, which gets no
-            // queues.
+            // The node was never up, but ForgetNode needs a record. Register it as a witness, which gets no queues.
             Await.outcome(
                     store.propose(new ClusterCommand.NodeUp(node, 0, new UUID(0, 0), NodeRole.WITNESS, Set.of())));
             Await.result(store.propose(new ClusterCommand.NodeDown(node, 0)));

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Lists the cluster's members, each with its self-reported state. Needs neither a majority nor a running broker. */
+/** Lists the members with their self-reported state. Needs neither a majority nor a running broker. */
 public final class MemberResource {
     private static final String MEMBERS_PATH = "node/process/members";
     private static final long RESPONSE_TIMEOUT_SECONDS = 3;

@@ -18,11 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages covered by the response to one {@link QueueCopyRequest.Checksum}. The leader selects them, and another
- * thread computes their checksums. Deterministic. Bound: {@link #MAX_MESSAGES} messages and
+ * The messages for one {@link QueueCopyResponse.Checksums}, which also defines {@code to} and {@code last}. The leader
+ * selects them, and another thread computes their checksums. Deterministic. Bound: {@link #MAX_MESSAGES} messages and
  * {@link MessageFragment#MAX_BYTES}, or a single larger message.
- *
- * @param to like {@code last}, as defined in {@link QueueCopyResponse.Checksums}
  */
 public record ChecksumPage(List<LiveMessage> messages, MessageId to, MessageId last) {
     public static final int MAX_MESSAGES = 1024;

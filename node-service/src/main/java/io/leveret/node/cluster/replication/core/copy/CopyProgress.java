@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replication progress of one passive queue.
  *
- * @param syncedUntilMillis the time up to which all confirms and settlements have been replicated, or 0 if the queue is
- *     incomplete
+ * @param syncedUntilMillis the time up to which all confirms and settlements are replicated, or 0 if incomplete
  * @param syncedUpToId the active queue's last id at that time
  * @param status null until the queues have been compared
  * @param error the reason why the last round failed for this queue, or null

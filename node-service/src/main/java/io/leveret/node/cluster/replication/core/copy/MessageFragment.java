@@ -3,12 +3,7 @@ package io.leveret.node.cluster.replication.core.copy;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.util.Arrays;
 
-/**
- * A message in transit to a passive cluster, or one fragment of a large message.
- *
- * @param copy the message with this fragment as its body
- * @param bodyBytes the length of the complete body
- */
+/** All or part of a message in transit to a passive cluster. {@code bodyBytes} is the length of the whole body. */
 public record MessageFragment(MessageCopy copy, int offset, int bodyBytes) {
     static final int MAX_BYTES = 2 << 20;
 

@@ -70,10 +70,7 @@ public final class QueueCopyHandler {
         }
     }
 
-    /**
-     * @param budget the remaining bytes that all queues of the node may send for this request
-     * @param callback receives the response exactly once, synchronously or asynchronously
-     */
+    /** Calls back exactly once, now or later. {@code budget} is the byte limit shared by all the node's queues. */
     public void handle(QueueCopyRequest request, AtomicLong budget, long now, Consumer<QueueCopyResponse> callback) {
         if (!isLeaderReady()) {
             callback.accept(new QueueCopyResponse.Refused("its leader is changing, or has no majority"));

@@ -19,10 +19,8 @@ public sealed interface QueueCopyRequest {
     record Pull(long session) implements QueueCopyRequest {}
 
     /**
-     * Applies changes to the passive queue. Completes when they are on disk on all needed replicas.
-     *
-     * @param known the ids that are live or settled on the active leader, so that a failback can distinguish settled
-     *     messages from unknown ones
+     * Applies changes to the passive queue, and completes when they are on disk on all needed replicas. {@code known}
+     * has the active leader's live and settled ids, so that a failback can distinguish settled from unknown messages.
      */
     record Put(long session, List<MessageFragment> fragments, IdRangeSet known, IdRangeSet removed)
             implements QueueCopyRequest {}

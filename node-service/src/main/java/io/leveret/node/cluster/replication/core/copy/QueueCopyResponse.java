@@ -13,11 +13,7 @@ public sealed interface QueueCopyResponse {
     /** The leader does not have the session, so the link must start a new comparison. */
     record SessionEnded() implements QueueCopyResponse {}
 
-    /**
-     * The live messages in a range of ids.
-     *
-     * @param isLast whether the leader has no later message
-     */
+    /** The live messages in a range of ids. {@code isLast} means that the leader has no later message. */
     record LiveIds(MessageId from, MessageId to, IdRangeSet live, boolean isLast, QueueMode mode)
             implements QueueCopyResponse {}
 

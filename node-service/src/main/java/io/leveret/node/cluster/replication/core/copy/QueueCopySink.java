@@ -11,9 +11,8 @@ import io.leveret.node.cluster.replication.core.TailEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the changes of one replication link session to a passive queue. Messages keep their ids from the active
- * cluster. The changes are logged as ordinary events, so they reach the passive queue's mirrors as usual.
- * Deterministic; owned by the queue's executor. Bound: one partially received large message.
+ * Applies the changes of one replication link session to a passive queue, as ordinary events that reach its mirrors.
+ * Messages keep their ids. Deterministic; owned by the queue's executor. Bound: one partially received message.
  */
 final class QueueCopySink {
     final long session;

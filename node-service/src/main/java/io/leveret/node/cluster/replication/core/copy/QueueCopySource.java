@@ -18,10 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active leader's state for one passive queue, which consists only of ids. The leader never waits for the passive
- * queue, and a message that is settled before the next pull is never sent. Deterministic; owned by the queue's
- * executor. Bounds: the ids that the passive queue lacks, {@link #MAX_REMOVED_RANGES} ranges of removed ids, and one
- * large message in transit.
+ * The active leader's state for one passive queue. The leader never waits for that queue, and never sends a message
+ * that is settled before the next pull. Deterministic; owned by the queue's executor. Bounds: the ids that the passive
+ * queue lacks, {@link #MAX_REMOVED_RANGES} ranges of removed ids, and one large message in transit.
  */
 public final class QueueCopySource {
     /** Above this limit the session ends, and the next comparison finds the removals instead. */
@@ -87,7 +86,6 @@ public final class QueueCopySource {
                 diff.known().within(MessageId.ZERO, trackedUpTo).minus(diff.missing()));
     }
 
-    /** Called after the leader has applied an event. */
     void onEventApplied(TailEvent event) {
         if (event.event instanceof ReplicaRecord.Merged merged
                 && merged.copy().id().compareTo(trackedUpTo) <= 0) {

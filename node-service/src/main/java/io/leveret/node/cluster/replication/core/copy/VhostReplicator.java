@@ -30,15 +30,12 @@ public final class VhostReplicator {
     /** Limits the size of a request. */
     private static final int MAX_COMPARISONS_PER_ROUND = 128;
 
-    /**
-     * A queue that has been failing for longer only delays the removal of possible dead letters, so that the passive
-     * cluster does not fill up.
-     */
+    /** After failing this long, a queue delays only the removal of possible dead letters, to bound the copy's size. */
     private static final long MAX_FAILURE_MILLIS = 30_000;
 
     /** Access to the two clusters. The methods block, and return one response per request, in order. */
     public interface ClusterAccess {
-        /** Also refreshes the {@link DefinitionState}, and creates the new ones in the passive cluster. */
+        /** Also refreshes the {@link DefinitionState}, and creates new definitions in the passive cluster. */
         List<QueueCopyResponse> sendToActive(List<QueueCopyRequest.Addressed> requests) throws IOException;
 
         List<QueueCopyResponse> sendToPassive(List<QueueCopyRequest.Addressed> requests) throws IOException;
@@ -91,8 +88,7 @@ public final class VhostReplicator {
     private long copiedCount;
 
     /**
-     * @param syncedUntilMillis see {@link CopyProgress#syncedUntilMillis}
-     * @param previous the progress reported by the previous instance for this vhost
+     * @param previous the progress that the previous instance for this vhost reported
      * @param sessionIds supplies session ids that no other link uses
      */
     public VhostReplicator(
@@ -112,9 +108,8 @@ public final class VhostReplicator {
     }
 
     /**
-     * Runs one round. This object must not be used again after an exception.
-     *
-     * @param isAlarmActive whether an alarm is blocking additions, in which case removals do not wait for them
+     * Runs one round. During an alarm, which blocks additions, removals do not wait for them. This object must not be
+     * used again after an exception.
      */
     public void runRound(long nowMillis, boolean isAlarmActive) throws IOException {
         roundStart = Math.max(roundStart + 1, nowMillis);
