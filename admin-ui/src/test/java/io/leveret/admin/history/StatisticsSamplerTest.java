@@ -39,7 +39,7 @@ class StatisticsSamplerTest extends AdminTest {
     void aSampleIsTakenEveryFiveSeconds() {
         assertThat(scheduled.getScheduledTasks())
                 .extracting(ScheduledTask::getTask)
-                .filteredOn(task -> task.toString().endsWith("Statistics.measure"))
+                .filteredOn(task -> task.toString().endsWith("StatisticsSampler.poll"))
                 .singleElement(InstanceOfAssertFactories.type(FixedDelayTask.class))
                 .returns(Duration.ofSeconds(5), FixedDelayTask::getIntervalDuration);
     }

@@ -258,7 +258,7 @@ final class Broker implements MemberCommands.OpenBroker {
 
     /** Returns the number of messages in each journal stream at startup. */
     Map<Long, Long> startupCounts() {
-        return replicas.recoveredCounts().recoveredCounts();
+        return replicas.recoveredCounts().byGeneration();
     }
 
     /** Returns this node's current metadata, merged with the queues that it had at startup. */

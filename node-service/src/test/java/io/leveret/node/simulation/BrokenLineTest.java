@@ -110,7 +110,7 @@ class BrokenLineTest {
             new Line(
                     "an adopted member counts as complete",
                     CORE + "Reconciliation.java",
-                    "commonEvent.compareTo(state.end()) < 0 ? commonEvent : state.end()",
+                    "common.compareTo(state.end()) < 0 ? common : state.end()",
                     "state.end()",
                     7),
             new Line(
@@ -140,7 +140,7 @@ class BrokenLineTest {
             new Line(
                     "a cut replica remembers closed channels",
                     CORE + "ReplicaState.java",
-                    "        tail.forEach(event -> event.trimDedupeTables(copy));\n",
+                    "        tail.forEach(event -> event.trimDedupe(copy));\n",
                     "",
                     6),
             new Line(
@@ -258,8 +258,8 @@ class BrokenLineTest {
             new Line(
                     "removals count as done while they wait",
                     CORE + "copy/QueueReplicator.java",
-                    "Math.min(additionsSyncedUntil, removalsSyncedUntil)",
-                    "additionsSyncedUntil",
+                    "Math.min(addedUntil, removedUntil)",
+                    "addedUntil",
                     5));
 
     private static final List<Line> PAIR_LINES = List.of(
@@ -284,7 +284,7 @@ class BrokenLineTest {
             new Line(
                     "only the revision tells of a roll-back",
                     "crosscluster/VhostSiteInfo.java",
-                    "!lineageOrNone().includes(passiveState.history())",
+                    "!lineageOrNone().includes(passive.history())",
                     "false",
                     6),
             new Line(
@@ -296,8 +296,8 @@ class BrokenLineTest {
             new Line(
                     "the lag leaves definitions out",
                     CORE + "copy/VhostReplicator.java",
-                    "definitions.syncedUntilMillis(roundStartMillis)",
-                    "roundStartMillis",
+                    "definitions.syncedUntilMillis(roundStart)",
+                    "roundStart",
                     1));
 
     @TempDir

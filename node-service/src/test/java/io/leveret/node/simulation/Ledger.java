@@ -208,7 +208,7 @@ final class Ledger {
     }
 
     private void settled(MessageId event, QueueEvent.Settled settled) {
-        switch (settled.why()) {
+        switch (settled.reason()) {
             case ACKED, REJECTED ->
                 forEach(settled.ids(), id -> {
                     PublishId message = messages.get(id);
@@ -226,7 +226,7 @@ final class Ledger {
             case OVERFLOW, EXPIRED -> forEach(settled.ids(), id -> drop(id, event));
             default -> {}
         }
-        if (settled.why() == QueueEvent.Reason.EXPIRED) {
+        if (settled.reason() == QueueEvent.Reason.EXPIRED) {
             expired.addAll(settled.ids());
         }
     }

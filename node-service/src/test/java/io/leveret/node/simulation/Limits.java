@@ -76,14 +76,14 @@ final class Limits {
 
     /** A leader is about to append the event. */
     void settling(SimulatedReplica leader, QueueEvent.Settled event) {
-        if (event.why() == QueueEvent.Reason.EXPIRED) {
+        if (event.reason() == QueueEvent.Reason.EXPIRED) {
             long now = leader.node.executor.currentTimeMillis();
             for (LiveMessage each : held(leader, event.ids())) {
                 if (each.expiresAtMillis() > now) {
                     throw new Violation("at " + now + " expired " + each);
                 }
             }
-        } else if (event.why() == QueueEvent.Reason.OVERFLOW) {
+        } else if (event.reason() == QueueEvent.Reason.OVERFLOW) {
             long left = leader.state.queue().live().readyCount();
             if (left != leader.node.cluster.queueSettings.maxLength()) {
                 throw new Violation(left + " ready messages are left when " + event + " was over the limit");

@@ -282,7 +282,7 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     private static boolean isAck(ReplicaRecord record) {
         return record instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Settled settled
-                && settled.why() == QueueEvent.Reason.ACKED;
+                && settled.reason() == QueueEvent.Reason.ACKED;
     }
 
     void tick(long nowNanos) {

@@ -31,7 +31,7 @@ public final class RecoveredMessageCounts {
     }
 
     /** Returns the number of recovered messages by replica generation. */
-    public Map<Long, Long> recoveredCounts() {
+    public Map<Long, Long> byGeneration() {
         return Map.copyOf(recoveredCounts);
     }
 

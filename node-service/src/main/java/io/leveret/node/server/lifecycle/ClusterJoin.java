@@ -92,7 +92,7 @@ public final class ClusterJoin {
         return waitReason;
     }
 
-    /** See {@link io.leveret.node.control.spi.MemberControl#greeting}. */
+    /** See {@link io.leveret.node.control.spi.MemberControl#discoveryResponse}. */
     public DiscoveryResponse discoveryResponse() throws IOException {
         if (isCheckingForDuplicate) {
             throw new IllegalStateException(config.nodeName() + " is starting");

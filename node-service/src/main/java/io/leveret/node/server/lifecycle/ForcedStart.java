@@ -70,7 +70,7 @@ final class ForcedStart {
             LOG.warn("forgetting node {}", node);
             propose(new ClusterCommand.ForgetNode(node));
         }
-        Map<Long, Long> counts = recoveredCounts.recoveredCounts();
+        Map<Long, Long> counts = recoveredCounts.byGeneration();
         List<Line> lines = previousImage.placements().values().stream()
                 .map(placement -> reportLine(placement, counts))
                 .toList();

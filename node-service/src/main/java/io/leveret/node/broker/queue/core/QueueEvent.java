@@ -39,7 +39,7 @@ public sealed interface QueueEvent {
     }
 
     /** Permanently removes messages. A replica that lacks some of them only marks those ids as known. */
-    record Settled(IdRangeSet ids, Reason why) implements QueueEvent {}
+    record Settled(IdRangeSet ids, Reason reason) implements QueueEvent {}
 
     /** Removes the messages that were ready at the time of a purge. Unacked messages remain. */
     record Purged(IdRangeSet ids) implements QueueEvent {}

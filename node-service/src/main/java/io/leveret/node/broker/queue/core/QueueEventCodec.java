@@ -53,7 +53,7 @@ public final class QueueEventCodec {
             putPublished(out, published);
         } else if (event instanceof Settled settled) {
             out.putByte(VERSION << 4 | SETTLED);
-            out.putByte(settled.why().ordinal());
+            out.putByte(settled.reason().ordinal());
             putRanges(out, settled.ids());
         } else {
             out.putByte(VERSION << 4 | PURGED);

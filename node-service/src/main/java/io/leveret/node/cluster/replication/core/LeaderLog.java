@@ -31,7 +31,7 @@ public final class LeaderLog implements QueueLog {
         this.state = state;
         this.inSync = inSync;
         this.output = output;
-        if (!rules.isEnabled(ProtocolRule.OLD_ANSWERS_ARE_VOID)) {
+        if (!rules.isEnabled(ProtocolRule.STALE_ACKS_ARE_IGNORED)) {
             committed = state.end();
             durable = state.end();
         }

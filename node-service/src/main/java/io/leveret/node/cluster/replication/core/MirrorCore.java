@@ -436,7 +436,7 @@ public final class MirrorCore {
             return;
         }
         boolean isStartDurable = state.durableCount() >= sessionStartRecords
-                || !rules.isEnabled(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK);
+                || !rules.isEnabled(ProtocolRule.DURABLE_ACK_NEEDS_SESSION_ON_DISK);
         Long oldestCount = controlRecords.peekFirst();
         while (oldestCount != null && oldestCount <= state.durableCount()) {
             controlRecords.removeFirst();

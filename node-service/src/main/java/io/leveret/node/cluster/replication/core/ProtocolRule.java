@@ -42,11 +42,11 @@ enum ProtocolRule {
     /** A leader commits nothing before its epoch is open. */
     COMMIT_NEEDS_OPEN,
     /** Acks that mirrors sent to an earlier leader do not count. */
-    OLD_ANSWERS_ARE_VOID,
+    STALE_ACKS_ARE_IGNORED,
     /** A persistent message is confirmed when every needed replica has it on disk. */
     PERSISTENT_WAITS_FOR_DISK,
     /** A mirror reports events as durable only once the record that started the session is on disk. */
-    DISK_ANSWER_NEEDS_SESSION_ON_DISK,
+    DURABLE_ACK_NEEDS_SESSION_ON_DISK,
     /** An in-sync replica undoes the events that its new leader does not have. */
     MEMBER_IS_TRUNCATED,
     /** Undoing a settlement puts the messages back into the queue. */

@@ -263,7 +263,7 @@ public final class ReplicaState {
         queue.apply(event, id, entry::addRemoved);
         if (event instanceof QueueEvent.Settled settled) {
             markSettled(entry, settled.ids());
-            if (settled.why() == QueueEvent.Reason.DUPLICATE) {
+            if (settled.reason() == QueueEvent.Reason.DUPLICATE) {
                 dedupe.duplicateIds().addAll(settled.ids());
             }
         }
@@ -389,7 +389,7 @@ public final class ReplicaState {
             dedupe.undoThaw(entry.freezeState);
         } else if (entry.event instanceof ReplicaRecord.Queued queued
                 && queued.event() instanceof QueueEvent.Settled settled
-                && settled.why() == QueueEvent.Reason.DUPLICATE) {
+                && settled.reason() == QueueEvent.Reason.DUPLICATE) {
             dedupe.duplicateIds().removeAll(settled.ids());
         }
         if (rules.isEnabled(ProtocolRule.TRUNCATION_UNDOES_SETTLES)) {

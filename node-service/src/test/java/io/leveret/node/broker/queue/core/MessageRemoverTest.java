@@ -49,7 +49,7 @@ class MessageRemoverTest {
         queue.loop.advanceMillis(9);
         assertThat(queue.state.live().count()).isEqualTo(3);
         queue.loop.advanceMillis(2);
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1], why=EXPIRED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1], reason=EXPIRED]");
         queue.loop.advanceMillis(20);
         assertThat(queue.events).hasSize(2);
         queue.loop.advanceMillis(10_000);
@@ -63,7 +63,7 @@ class MessageRemoverTest {
         queue.inside(queue.leader::start);
         assertThat(queue.state.live().count()).isEqualTo(1);
         queue.loop.advanceMillis(20);
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1], why=EXPIRED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1], reason=EXPIRED]");
     }
 
     @Test
@@ -94,7 +94,7 @@ class MessageRemoverTest {
         queue.configure(Map.of("x-message-ttl", 20));
         publish(message("a"), expiring("b", "500"));
         queue.loop.advanceMillis(21);
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1..2], why=EXPIRED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1..2], reason=EXPIRED]");
         publish(expiring("c", "5"));
         queue.loop.advanceMillis(6);
         assertThat(queue.state.live().count()).isZero();
@@ -162,7 +162,7 @@ class MessageRemoverTest {
         queue.loop.advanceMillis(100);
         assertThat(queue.events).isEmpty();
         queue.inside(() -> client.subscription.settle(1, 1, Settlement.ACK));
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1], why=ACKED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1], reason=ACKED]");
     }
 
     @Test
@@ -190,7 +190,7 @@ class MessageRemoverTest {
         assertThat(queue.state.live().count()).isEqualTo(3);
         assertThat(queue.state.live().readyCount()).isZero();
         queue.inside(() -> queue.targets.remove().run());
-        assertThat(queue.events).endsWith("Settled[ids=[2/2], why=DEAD_LETTERED]");
+        assertThat(queue.events).endsWith("Settled[ids=[2/2], reason=DEAD_LETTERED]");
         queue.inside(() -> {
             while (!queue.targets.isEmpty()) {
                 queue.targets.remove().run();
@@ -308,7 +308,8 @@ class MessageRemoverTest {
         queue.inside(() -> queue.targets.remove().run());
         queue.inside(() -> queue.targets.remove().run());
         assertThat(queue.events)
-                .containsExactly("Settled[ids=[2/2], why=DEAD_LETTERED]", "Settled[ids=[2/3], why=DEAD_LETTERED]");
+                .containsExactly(
+                        "Settled[ids=[2/2], reason=DEAD_LETTERED]", "Settled[ids=[2/3], reason=DEAD_LETTERED]");
         queue.commit(3);
         assertThat(queue.settledDeadLetters).isEmpty();
         queue.commit(4);

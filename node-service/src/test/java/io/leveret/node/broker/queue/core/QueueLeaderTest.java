@@ -37,7 +37,7 @@ class QueueLeaderTest {
             client.subscription.settle(3, 3, Settlement.ACK);
             client.subscription.settle(2, 2, Settlement.ACK);
         });
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1..3], why=ACKED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1..3], reason=ACKED]");
         assertThat(queue.state.live().count()).isZero();
     }
 
@@ -145,7 +145,7 @@ class QueueLeaderTest {
         Client client = queue.client(options(1, true), queue.loop);
         queue.publish("a", "b", "c");
         assertThat(client.got).containsExactly("1:a", "2:b", "3:c");
-        assertThat(queue.events).containsExactly("Settled[ids=[2/1..3], why=ACKED]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/1..3], reason=ACKED]");
         queue.inside(() -> client.subscription.close());
         assertThat(queue.state.live().count()).isZero();
     }
@@ -260,7 +260,7 @@ class QueueLeaderTest {
         queue.configure(Map.of("x-max-length", 2));
         Client client = queue.consume(1);
         queue.publish("a", "b", "c", "d");
-        assertThat(queue.events).containsExactly("Settled[ids=[2/2], why=OVERFLOW]");
+        assertThat(queue.events).containsExactly("Settled[ids=[2/2], reason=OVERFLOW]");
         queue.inside(() -> client.subscription.settle(1, 1, Settlement.ACK));
         assertThat(client.got).containsExactly("1:a", "2:c");
     }

@@ -90,7 +90,7 @@ class ProtocolRuleTest {
     @Test
     void aMirrorAnswersForItsDiskWhenTheSessionIsOnIt() {
         assertThat(durableBeforeTheSessionIs(ProtocolRules.ALL)).isEqualTo(MessageId.ZERO);
-        assertThat(durableBeforeTheSessionIs(ProtocolRules.allExcept(ProtocolRule.DISK_ANSWER_NEEDS_SESSION_ON_DISK)))
+        assertThat(durableBeforeTheSessionIs(ProtocolRules.allExcept(ProtocolRule.DURABLE_ACK_NEEDS_SESSION_ON_DISK)))
                 .isEqualTo(FIRST);
     }
 
