@@ -208,9 +208,13 @@ public abstract class ClientConnection implements ClientLogin.Client {
         context().vhost().deleteExclusiveQueues(owner()).thenRun(() -> executor.run(onDeleted));
     }
 
+    /** Called before {@link #abort} closes the socket. */
+    protected void onAbort() {}
+
     /** Closes the socket without notifying the client. */
-    protected void abort(String reason) {
+    protected final void abort(String reason) {
         log.warn("{} {}; closed", logName(), reason);
+        onAbort();
         socket.close();
     }
 

@@ -69,8 +69,8 @@ public abstract class VhostTaskManager<T extends VhostTaskManager.Task> implemen
 
     /** Starts and stops tasks to match the image. Called with this object's lock held. */
     void reconcile(ClusterImage image) {
-        Set<VhostName> ownedVhosts = eligibleVhosts(image)
-                .filter(vhost -> isServing && services.store().localNode().equals(owner(image, vhost)))
+        Set<VhostName> ownedVhosts = (isServing ? eligibleVhosts(image) : Stream.<VhostName>empty())
+                .filter(vhost -> services.store().localNode().equals(owner(image, vhost)))
                 .collect(Collectors.toSet());
         tasks.forEach((vhost, task) -> {
             if (!ownedVhosts.remove(vhost)) {

@@ -302,9 +302,8 @@ final class StompConnection extends ClientConnection
     }
 
     @Override
-    protected void abort(String reason) {
+    protected void onAbort() {
         close();
-        super.abort(reason);
     }
 
     @Override

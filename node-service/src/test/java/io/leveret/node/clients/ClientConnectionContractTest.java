@@ -98,9 +98,9 @@ class ClientConnectionContractTest {
 
         wrong.logIn("wrong", 0);
 
-        assertThat(wrong.awaitClose()).containsIgnoringCase("refused");
+        assertThat(wrong.awaitClose()).startsWith(on.isAmqp() ? "connection.close 403" : "Bad CONNECT");
         long end = System.nanoTime();
-        assertThat(end - start).isGreaterThanOrEqualTo(throttle.delayNanos("guest", LOOPBACK, end));
+        assertThat(throttle.delayNanos("guest", LOOPBACK, end)).isPositive().isLessThanOrEqualTo(end - start);
         await().until(() -> throttle.delayedCount() == 0);
         open(0);
         assertThat(throttle.delayedCount()).isZero();
