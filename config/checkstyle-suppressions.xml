@@ -7,4 +7,6 @@
   <suppress checks="IllegalCatch" files="[\\/]src[\\/]test[\\/]"/>
   <!-- It calls "ip link set ... master". -->
   <suppress checks="RegexpSingleline" files="[\\/]Lab\.java"/>
+  <!-- The JSON field dataFolder is part of the control API. -->
+  <suppress checks="IllegalIdentifierName" files="[\\/]NodeFigures\.java"/>
 </suppressions>

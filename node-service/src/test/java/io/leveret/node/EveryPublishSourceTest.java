@@ -52,7 +52,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Crosses every way in with every rule, on a real node. The user {@code app} sends one message to the queue {@code to}. */
 @Timeout(120)
-class EveryWayInTest {
+class EveryPublishSourceTest {
     /** The columns are in the order of {@link Rule}. */
     private static final String TABLE = """
                         lease rights size user_id expiration alarms internal copy replies tracing statistics
@@ -123,7 +123,7 @@ class EveryWayInTest {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("cells")
-    void eachWayInHasTheRulesOfItsRow(PublishSource way, Rule rule) throws Exception {
+    void eachSourceHasTheRulesOfItsRow(PublishSource way, Rule rule) throws Exception {
         String row = TABLE.lines()
                 .filter(each -> each.startsWith(way + " "))
                 .findFirst()
