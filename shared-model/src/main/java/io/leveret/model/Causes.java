@@ -54,7 +54,10 @@ public final class Causes {
                 + (millis % MILLIS_PER_SECOND == 0 ? timeout.toSeconds() + " s" : millis + " ms");
     }
 
-    /** Describes why a request got no response within {@code timeout}. {@code target} must not hold credentials. */
+    /**
+     * Describes why a request got no response. {@code target} must not hold credentials, and {@code timeout} is the
+     * response timeout, not the connect timeout.
+     */
     public static String requestFailed(Object target, Duration timeout, Throwable error) {
         Throwable cause = unwrap(error);
         if (cause instanceof HttpConnectTimeoutException) {

@@ -15,7 +15,10 @@ final class ExchangeMutations {
         return ControlPath.of("exchanges", vhost, name);
     }
 
-    /** Returns the path of a filtered page of an exchange's outgoing bindings, as there may be one per queue. */
+    /**
+     * Returns the path of a page of an exchange's outgoing bindings, filtered by destination or routing key. The list
+     * is paged because there may be one binding per queue.
+     */
     static ControlPath bindingsPage(ControlPath exchange, String filter, int page) {
         return exchange.plus("bindings", "source", "page")
                 .with("page", Integer.toString(page))

@@ -68,7 +68,10 @@ class HistoryWriter {
         changes.saveAll(changed);
     }
 
-    /** Links the entry to the row that this admin wrote for the same change before it was upgraded, if there is one. */
+    /**
+     * Links the entry to this admin's release 1.0.0 row for the same change, if any. Such a row exists if the admin,
+     * before its own upgrade, sent the change to a node that was already upgraded.
+     */
     private boolean tryLinkLegacyRow(TimelineEntry entry) {
         Change legacyRow = entry.author().via().equals(TimelineEntry.Author.ADMIN) ? findLegacyRow(entry) : null;
         if (legacyRow != null) {

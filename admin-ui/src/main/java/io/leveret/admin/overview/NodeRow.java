@@ -81,7 +81,10 @@ public record NodeRow(NodeView node) {
         return stats == null ? null : isLimitedByHeap(stats) ? stats.heapMax() : stats.memoryLimit();
     }
 
-    /** Whether the heap is the tighter limit. False if no heap is reported, or usage exceeds the watermark. */
+    /**
+     * Whether the heap is the tighter limit. False if usage exceeds the watermark, which is then the cause of the
+     * alarm, or if the node runs an earlier release that reports no heap.
+     */
     private static boolean isLimitedByHeap(NodeFigures stats) {
         Long heap = stats.heapMax();
         Long limit = stats.memoryLimit();

@@ -54,7 +54,10 @@ public record PreviewPanel(List<Line> lines, List<Pill> pills, List<String> queu
         }
     }
 
-    /** Describes the protection that the policy specifies but does not achieve. This needs no confirmation. */
+    /**
+     * Describes the protection that the policy specifies but does not achieve. No queue becomes less safe, so this
+     * needs no confirmation.
+     */
     static List<String> shortfalls(PolicyPreview preview) {
         List<String> shortfalls = new ArrayList<>();
         Integer unsynchronised = preview.unsynchronised();

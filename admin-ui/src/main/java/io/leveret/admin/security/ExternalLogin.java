@@ -14,7 +14,10 @@ public record ExternalLogin(
         long untilMillis,
         @Nullable Sso sso) {
 
-    /** The session at the identity provider. A token is null if it was not issued, or did not fit in the cookies. */
+    /**
+     * The session at the identity provider, which the ID token identifies at logout. A token is null if it was not
+     * issued, or did not fit in the cookies.
+     */
     public record Sso(
             @Nullable String refreshToken, @Nullable String idToken, long renewAtMillis) {
         @Override

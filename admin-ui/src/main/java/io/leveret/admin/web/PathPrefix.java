@@ -36,7 +36,10 @@ public class PathPrefix {
         };
     }
 
-    /** Redirects the root to the prefix, as RabbitMQ does. Also serves unprefixed health checks, for containers. */
+    /**
+     * Redirects the root to the prefix, as RabbitMQ does. Also serves health checks without the prefix, because
+     * container probes do not include it.
+     */
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> outsideThePrefix(
             @Value("${server.servlet.context-path:}") String prefix) {
@@ -70,7 +73,10 @@ public class PathPrefix {
         }
     }
 
-    /** Handles X-Forwarded-Prefix only. Spring's filter also trusts X-Forwarded-For, which anyone could forge. */
+    /**
+     * Handles X-Forwarded-Prefix only. Spring's filter also trusts X-Forwarded-For, with which anyone could pose as a
+     * loopback user.
+     */
     @Bean
     FilterRegistrationBean<Filter> forwardedPrefix() {
         FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>((request, response, chain) -> {

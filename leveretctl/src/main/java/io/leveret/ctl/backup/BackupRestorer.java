@@ -63,7 +63,7 @@ public final class BackupRestorer {
                 call.printInfo(queue.report());
             }
         }
-        // Check again: a restart may have lost a non-durable queue. Restored temporary queues may disappear.
+        // Check again: a restart may have lost a non-durable queue. Temporary queues are not redeclared.
         for (QueueRestorer queue : queues) {
             if (queue.isComplete() && !queue.isTemporary()) {
                 restoreQueue(queue, definitions);

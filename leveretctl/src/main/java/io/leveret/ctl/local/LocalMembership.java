@@ -103,7 +103,7 @@ record LocalMembership(ClusterDirectory dir, ProcessManager processes, Launcher 
         return "'" + path.toString().replace("'", "'\\''") + "'";
     }
 
-    /** Restarts the admin, which reads its node list only at startup, if a majority could run without those nodes. */
+    /** Restarts the admin if a majority could run without any node in its node list, which it reads only at startup. */
     private void restartAdminIfNeeded() throws IOException {
         List<String> adminNodes =
                 Files.exists(launcher.adminNodesFile()) ? Files.readAllLines(launcher.adminNodesFile()) : List.of();

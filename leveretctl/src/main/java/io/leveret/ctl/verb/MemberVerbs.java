@@ -90,7 +90,10 @@ final class MemberVerbs {
         return HealthVerbs.fetchState(call).equals("stopped");
     }
 
-    /** Joins a cluster. As in RabbitMQ 3.13, a running broker is restarted, but only if it has no queues. */
+    /**
+     * Joins a cluster. As in RabbitMQ 3.13, a running broker is stopped for the join and then restarted. Unlike
+     * RabbitMQ, this is refused if the running broker has queues.
+     */
     private static void join(Invocation call) {
         boolean isStopped = isStopped(call);
         NodeAddress seed = call.addressOf(call.arg(0));

@@ -95,7 +95,10 @@ final class Bridge implements BridgeRun.Owner {
         }
     }
 
-    /** Closes both ends, then runs the callback. A permanent stop also cleans up the source's queue. Thread-safe. */
+    /**
+     * Closes both ends, then runs the callback. A permanent stop also deletes a federated exchange's upstream queue if
+     * so configured. May be called from any thread.
+     */
     void stop(boolean isPermanent, Runnable onStopped) {
         thread.execute(() -> {
             isStopped = true;

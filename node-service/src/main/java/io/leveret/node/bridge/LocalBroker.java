@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives local sources and targets access to this node, where they publish and consume without a connection. The owner
- * ids of their exclusive queues start with {@code ownerPrefix}, which is {@code <node>/<boot>}.
+ * ids of their exclusive queues start with {@code ownerPrefix}, which is {@code <node>/<boot>}. The executor is an
+ * event loop.
  */
 record LocalBroker(
         VirtualHosts vhosts,

@@ -212,7 +212,7 @@ final class LocalTarget implements Target {
 
     private void onPublishCompleted(long tag, RoutedMessage routed, List<QueueHandle> refusing, boolean isRetry) {
         String targetQueue = plan.target().queue();
-        // A deleted queue confirms the messages that it drops. Route a retried message again, like later ones.
+        // A deleted queue confirms what it drops. On a retry, treat that as a refusal to route the message again.
         List<QueueHandle> failed = isRetry && targetQueue == null
                 ? routed.queues().stream()
                         .filter(handle -> handle.isDeleted() || refusing.contains(handle))

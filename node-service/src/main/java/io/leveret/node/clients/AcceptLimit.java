@@ -27,7 +27,7 @@ public final class AcceptLimit {
         this.maxSockets = maxSockets;
     }
 
-    /** Creates the limit for this process: its file descriptor limit minus 1,024, or minus half if that is less. */
+    /** Creates the limit for this process. Reserves 1,024 of its file descriptors, but at most half of them. */
     static AcceptLimit ofProcess() {
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? new AcceptLimit(maxSockets(system.getMaxFileDescriptorCount()))

@@ -105,7 +105,7 @@ public final class AdmissionController {
 
     private record NodeLocalKey(String name) implements Key {}
 
-    /** The amount that a permit requests against one limit (none if negative), and the error for exceeding it. */
+    /** A permit's claim against one limit, and the error for exceeding it. A negative {@code max} is unlimited. */
     private record Claim(Key key, int amount, long max, String error) {
         Claim(Key key, long max, String error) {
             this(key, 1, max, error);

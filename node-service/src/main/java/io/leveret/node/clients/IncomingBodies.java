@@ -78,7 +78,9 @@ public final class IncomingBodies {
         /** Called when the node currently has no memory for the body. */
         void onBodyRefused();
 
-        /** Called when the client is too slow. The listener must release the reservation and report the reason. */
+        /**
+         * Called when the client stops or is too slow. The listener must release the reservation and report the reason.
+         */
         void onBodyTimedOut(String reason);
     }
 

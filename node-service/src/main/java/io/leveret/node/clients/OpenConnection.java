@@ -18,7 +18,7 @@ public interface OpenConnection {
     /** Returns the addresses of the client and the node. May be called from any thread. */
     Endpoints endpoints();
 
-    /** Returns the state that the connection's channels share. May be called from any thread. */
+    /** Returns the state that the channels share. Valid once the vhost is open. May be called from any thread. */
     ConnectionContext context();
 
     /** Returns the name of the logged-in user. May be called from any thread. */

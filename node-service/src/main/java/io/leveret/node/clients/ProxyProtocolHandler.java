@@ -108,7 +108,10 @@ final class ProxyProtocolHandler extends ChannelInboundHandlerAdapter {
         return NetUtil.createInetAddressFromIpAddressString(ipLiteral);
     }
 
-    /** Substitutes a remote proxy's address for a loopback client's, which must not pass {@code loopback_users}. */
+    /**
+     * Returns the proxy's address for a loopback client of a remote proxy, so that the client does not count as local
+     * for {@code loopback_users}.
+     */
     static InetAddress effectiveAddress(InetAddress reported, InetAddress proxy) {
         return reported.isLoopbackAddress() && !proxy.isLoopbackAddress() ? proxy : reported;
     }

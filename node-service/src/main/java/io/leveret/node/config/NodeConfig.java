@@ -164,7 +164,7 @@ public record NodeConfig(
         return new StandbySettings(lease, margin, self.control());
     }
 
-    /** A single node's host name may resolve to several local addresses, as in a container on two networks. */
+    /** Only in a single-node cluster may the name have several local addresses, as in a container on two networks. */
     private static String clusterInterface(EnvironmentSettings env, boolean isSingle) {
         String name = "LEVERET_CLUSTER_INTERFACE";
         String address = isSingle ? env.firstLocalAddress(name, "127.0.0.1") : env.localAddress(name, "127.0.0.1");

@@ -110,7 +110,10 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return queuesToDelete.stream().anyMatch(this::isDeadLettering);
     }
 
-    /** The reason why definitions cannot be replicated, or null. Pending removals mask refused additions. */
+    /**
+     * Why a definition cannot be replicated, or null. Ignores refused additions while removals are pending, because an
+     * addition may only be waiting for one of them.
+     */
     @Nullable
     String error() {
         String refusal = removals.isEmpty() ? additionRefusal : removalRefusal;

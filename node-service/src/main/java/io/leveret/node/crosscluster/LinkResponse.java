@@ -23,7 +23,7 @@ record LinkResponse(
         this(site, definitions, responses, Changes.UNKNOWN);
     }
 
-    /** The changes since the last poll: a patch for the requester's definitions, and the tombstones if known. */
+    /** The changes since the last poll: a patch for the requester's definitions, and tombstones (null if unknown). */
     record Changes(@Nullable SnapshotPatch patch, @Nullable List<QueueTombstones.Tombstone> tombstones) {
         static final Changes UNKNOWN = new Changes(null, null);
 

@@ -131,7 +131,10 @@ final class PairMonitor implements VhostTaskManager.Task {
         }
     }
 
-    /** Checks whether both sides are active. The local role and term must hold before and after the request. */
+    /**
+     * Checks whether both sides are active. The local role and term must hold before and after the request, which
+     * proves that both were active at the same moment.
+     */
     private void probe(RemoteClusterConnection other) throws LinkException {
         VhostReplicationState before = local.awaitCurrentImage().definitions().replication(local.name());
         VhostSiteInfo site = other.send(new LinkRequest.Hello()).site();

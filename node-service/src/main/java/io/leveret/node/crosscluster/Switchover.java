@@ -129,7 +129,7 @@ final class Switchover {
         return linkError == null && busy.isEmpty() && session.replicator().hasSyncedDefinitions();
     }
 
-    /** Called when the link fails. If it recovers in time, the switchover continues. */
+    /** Called when the link fails. It may recover in time, and completes a switchover that was already handed over. */
     void onLinkFailure(String reason) {
         if (requestedUris != null && isPastDeadline()) {
             fail(reason);

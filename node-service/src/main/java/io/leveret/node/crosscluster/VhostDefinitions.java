@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * are compared in encoded form, because arguments may contain arrays. Deterministic.
  */
 record VhostDefinitions(DefinitionsImage image, VhostName vhost) {
-    /** Name of the never-copied global parameter that wraps a grant, because release 1.0.0 cannot read grants. */
+    /** Release 1.0.0 cannot read grants, so a snapshot wraps them in this global parameter, which is never copied. */
     private static final String GRANT_WRAPPER = "with-grant";
 
     /** @param remove null if the definition can only be replaced */

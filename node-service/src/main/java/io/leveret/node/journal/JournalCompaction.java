@@ -90,7 +90,7 @@ final class JournalCompaction implements ReclaimJob.Context {
         manifest = new Manifest(storage, window);
     }
 
-    /** Sequence number of the newest log file when the last spare was created, which is also in the spare's name. */
+    /** Recovers the segments, then the log, and starts a new log file. */
     RecoveryReport recover(RecoveryVisitor visitor) throws IOException {
         RecoveryStreams streams = new RecoveryStreams(visitor);
         try {

@@ -57,6 +57,7 @@ final class Manifest {
     /** The streams whose last checkpoint is lost. */
     private final Set<Long> lostCheckpoints = new TreeSet<>();
 
+    /** @param window must belong to the thread that uses the manifest */
     Manifest(FileStorage storage, FileWindow window) {
         this.storage = storage;
         this.window = window;

@@ -35,8 +35,8 @@ public interface RecoveryVisitor {
     void onCheckpointLost(long stream);
 
     /**
-     * Called when some records of the stream are unreadable, so the replayed state may be inconsistent. All readable
-     * records are still visited, before or after this call.
+     * Called when some records of the stream are unreadable, so the replayed state may be one that the stream never
+     * had. All readable records are still visited, before or after this call.
      */
     void onCorruption(long stream, String reason);
 }

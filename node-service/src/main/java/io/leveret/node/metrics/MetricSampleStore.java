@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the latest sample and the history of every metric, from which rates are computed. Samples less than two
- * seconds apart are ignored, so that concurrent clients do not distort each other's rates. Thread-safe.
+ * Stores the latest sample and the history of every metric, from which rates are computed. A sample within two seconds
+ * of the previous one is ignored, so that concurrent clients do not distort each other's rates. Thread-safe.
  */
 final class MetricSampleStore {
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -17,7 +17,7 @@ public final class FaultIsolation {
         }
     }
 
-    /** Describes a failure for an operator. The exception's message is omitted, because it may contain a password. */
+    /** Describes a failure for an operator. Its message is left to the log, because it may contain a password. */
     public static String describe(Throwable failure) {
         return "an unexpected error (" + failure.getClass().getSimpleName() + "): see the log";
     }

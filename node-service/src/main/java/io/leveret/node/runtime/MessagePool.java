@@ -43,7 +43,7 @@ public final class MessagePool {
     public enum Use {
         /** Client publishes, until their queues respond. A small share, as a leader receives from every node. */
         PUBLISHES(4),
-        /** Fan-out copies of publishes. Capped, because they are processed in order and would delay others. */
+        /** Fan-out copies of publishes. Capped: event loops serve publishes in order, so more only delays others. */
         COPIES(8, 4L << 20),
         /** Publishes that wait for an unresponsive queue or a slow client: see {@link #fitsIntoStalled}. */
         STALLED(8, 32L << 20),

@@ -1,6 +1,6 @@
 package io.leveret.node.runtime;
 
-/** Sleeps during startup, shutdown or a control API request. ArchitectureTest restricts the callers. */
+/** Sleeps on a thread that may block: startup, shutdown or a control request. ArchitectureTest lists the callers. */
 public final class Pause {
     private Pause() {}
 

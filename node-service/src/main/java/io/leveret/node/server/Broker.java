@@ -334,7 +334,10 @@ final class Broker implements MemberCommands.OpenBroker {
         LOG.info("{} accepts clients", config.nodeName());
     }
 
-    /** Starts only Raft and the control API. Without NodeUp, no replicas are opened and the journal is unchanged. */
+    /**
+     * Starts only Raft and the control API. The node does not propose NodeUp, so it opens no replicas, and its journal
+     * stays unchanged for the next start.
+     */
     private void startInSafeMode() throws IOException, InterruptedException, ExecutionException {
         watchForceBoots();
         startFeatureFlags();

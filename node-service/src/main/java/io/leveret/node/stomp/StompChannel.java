@@ -289,7 +289,7 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
         return subscriptions.get(consumerTag);
     }
 
-    /** Closes the connection, so that the client resubscribes. With RabbitMQ, many clients wait forever. */
+    /** Closes the connection, so that clients resubscribe. RabbitMQ leaves it open, and many then wait forever. */
     @Override
     public void onConsumerCancelled(String consumerTag) {
         StompSubscription subscription = subscriptions.get(consumerTag);

@@ -43,7 +43,7 @@ public final class TlsMaterial {
         return keyManager;
     }
 
-    /** For clients that do not accept a {@link #context}. A server would keep advertising its initial CAs. */
+    /** For clients that accept no {@link #context}. Not for servers, which would keep advertising the initial CAs. */
     public X509ExtendedTrustManager trustManager() {
         return trustManager;
     }

@@ -71,7 +71,10 @@ public record MirroringPolicy(
                 : defaultValue;
     }
 
-    /** Returns the settings of a quorum queue, which ignores policies, and needs a majority of its group to publish. */
+    /**
+     * Returns the settings of a quorum queue, regardless of policies: three replicas, unless
+     * {@code x-quorum-initial-group-size} is set. A publish needs a majority of them.
+     */
     public static MirroringPolicy ofQuorumQueue(Map<String, Object> arguments) {
         int count = arguments.get("x-quorum-initial-group-size") instanceof Number size
                 ? (int) Math.max(1, Math.min(Short.MAX_VALUE, size.longValue()))

@@ -129,7 +129,7 @@ final class PatternAnalyzer {
         Cost repeated(int min, int max) {
             // An empty group counts too, because repeating it takes time.
             long expandedSize = Math.max(1, size) * Math.max(1, Math.max(min, max));
-            // A non-empty iteration always reads input. Otherwise, an unbounded quantifier is tried at least twice.
+            // A non-empty iteration always reads input. Of empty ones, the engine tries two if there is no maximum.
             int iterations = !canBeEmpty ? 1 : max == UNBOUNDED ? Math.max(2, min) : max;
             long totalPaths = 0;
             long iterationPaths = 1;

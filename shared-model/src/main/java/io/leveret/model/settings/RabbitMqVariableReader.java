@@ -163,7 +163,10 @@ final class RabbitMqVariableReader {
         }
     }
 
-    /** Makes client certificates optional for {@code RABBITMQ_SSL_VERIFY}, as in Bitnami's image (its only user). */
+    /**
+     * Makes client certificates optional by default if {@code RABBITMQ_SSL_VERIFY} is set. Of the RabbitMQ 3.13 images,
+     * only Bitnami's reads this variable, and that is its default.
+     */
     private void applyClientCertDefault() {
         String key = "ssl_options.fail_if_no_peer_cert";
         if (firstNonBlank("RABBITMQ_SSL_VERIFY", "RABBITMQ_SSL_VERIFY_FILE") != null && !settings.has(key)) {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The statistics that a running node reports. All are absent for a node that is down.
  *
- * @param heapMax Leveret extension, like {@code heapUsed}: a full heap also raises the memory alarm
+ * @param heapMax Leveret extension, like {@code heapUsed}: a full heap raises the memory alarm even below
+ *     {@code memoryLimit}
  * @param isDiskHanging Leveret extension: whether the node's disk is unresponsive
  * @param ioTimes the mean disk latencies, which the HTTP API inlines among the other statistics
  */

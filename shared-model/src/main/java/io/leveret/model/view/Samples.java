@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One or more samples of a metric at a fixed interval, going back from the epoch time {@code newestMillis}. */
+/** One or more samples of a metric at a fixed interval, newest first. {@code newestMillis} is in epoch time. */
 public record Samples(long newestMillis, long everyMillis, List<Long> values) {
     public Samples {
         values = List.copyOf(values);

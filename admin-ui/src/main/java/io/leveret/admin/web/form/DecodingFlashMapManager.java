@@ -7,7 +7,10 @@ import org.springframework.web.servlet.FlashMap;
 import org.springframework.web.servlet.support.SessionFlashMapManager;
 import org.springframework.web.util.UriUtils;
 
-/** Decodes the request path before matching it with Spring's decoded target path, to support encoded slashes. */
+/**
+ * Keeps flash attributes working for a redirect whose path contains an encoded slash. Spring stores the decoded target
+ * path, so the request path is decoded before the comparison.
+ */
 final class DecodingFlashMapManager extends SessionFlashMapManager {
     @Override
     protected boolean isFlashMapForRequest(FlashMap flashMap, HttpServletRequest request) {

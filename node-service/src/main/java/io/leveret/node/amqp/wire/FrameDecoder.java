@@ -59,7 +59,11 @@ public final class FrameDecoder {
         return frameCount;
     }
 
-    /** Passes the next frame to the sink, or returns false if it is incomplete. Consumes the frame even on an error. */
+    /**
+     * Decodes the next frame and passes it to the sink. Returns false if the frame is incomplete.
+     *
+     * @throws AmqpException if the frame is malformed or the sink rejects it; it is consumed unless it is too large
+     */
     public boolean decodeNext(ByteBuf in) {
         int readable = in.readableBytes();
         if (readable < FrameType.HEADER_BYTES) {

@@ -160,7 +160,7 @@ public final class PermissionChecker {
                 : principal.login().user().value();
     }
 
-    /** Checks that the user may set this {@code user_id} on messages that the broker publishes for them. */
+    /** Checks that the user may have the broker publish messages with this {@code user_id}. */
     public void checkUserId(String userId) {
         String requiredId = requiredUserId();
         if (requiredId != null && !requiredId.equals(userId)) {

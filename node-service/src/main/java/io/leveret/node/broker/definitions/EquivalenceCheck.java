@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a redeclaration with the existing object. Ignores arguments without effect, and integer widths. */
+/**
+ * Compares a redeclaration with the existing object. Only arguments that affect behaviour are compared, and integers
+ * are compared by value, regardless of their width.
+ */
 public final class EquivalenceCheck {
 
     private static final List<String> QUEUE_ARGUMENTS = List.of(

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Explains why a stored policy does not work as written. It is retained, and affects no others. Deterministic. */
+/**
+ * Explains why a stored policy does not work as written. Such a policy stays stored, and does not affect other
+ * policies. Deterministic.
+ */
 public final class PolicyDiagnostics {
     private PolicyDiagnostics() {}
 

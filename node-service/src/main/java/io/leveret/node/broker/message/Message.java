@@ -23,7 +23,8 @@ public final class Message {
 
     /**
      * Creates a message. {@code header} holds the property flags and list exactly as on the wire (AMQP 0-9-1 §4.2.6.1),
-     * without class, weight and body size. {@code isPersistent} means that a durable queue stores it.
+     * without class, weight and body size. {@code isPersistent} means that a durable queue stores it: its delivery-mode
+     * is 2, or it comes from {@link #asPersistent}.
      */
     public Message(String exchange, String routingKey, byte[] header, byte[] body, boolean isPersistent) {
         this(exchange, routingKey, header, body, isPersistent, false, null);

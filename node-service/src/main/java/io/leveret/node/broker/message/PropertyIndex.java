@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Indexes the property offsets in a raw header, without allocating. For hot paths; see {@link MessageProperties}. */
+/**
+ * Indexes the property offsets in a raw header. Reusable, so that the hot path allocates nothing. Other callers should
+ * use {@link MessageProperties}.
+ */
 public final class PropertyIndex {
     private static final int ABSENT = -1;
     private static final byte[] EMPTY_HEADER = {0, 0};

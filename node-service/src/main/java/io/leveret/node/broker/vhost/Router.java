@@ -122,7 +122,7 @@ final class Router {
                                 .map(this::name)
                                 .toList()
                 : routeCache.route(entry, new RoutingInput(keys, headers, props));
-        // A node on an earlier release would expose BCC to consumers, but delay queues have none.
+        // A node on an earlier release would expose BCC to consumers. Delay queues are safe: they have no consumers.
         boolean keepBcc =
                 services.definitions().image().internal().featureFlags().contains(BCC_FEATURE_FLAG)
                         || queues.stream().allMatch(queue -> QueueKind.of(queue) == QueueKind.DELAY);

@@ -125,7 +125,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         SubscriptionOptions options = new SubscriptionOptions(
                 channel.name() + "/" + tag,
                 tag,
-                // Deliveries over the channel's prefetch must be requeued, so the channel acks for the client.
+                // With a channel prefetch, excess deliveries are requeued, so the channel acks for a no-ack client.
                 request.isNoAck() && channelPrefetch.limit() == 0,
                 request.isExclusive(),
                 request.isNoAck() ? 0 : prefetch,

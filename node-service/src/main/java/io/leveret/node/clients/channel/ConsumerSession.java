@@ -63,7 +63,7 @@ final class ConsumerSession extends DeliverySession {
         void onCancelledByQueue(ConsumerSession session);
     }
 
-    /** If the client consumes without acks but the queue's {@code options} require them, the channel sends them. */
+    /** If the client uses no-ack but {@code options} require acks, the channel acks on the client's behalf. */
     ConsumerSession(
             Host host,
             ConnectionContext context,

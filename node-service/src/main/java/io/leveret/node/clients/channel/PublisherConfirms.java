@@ -149,7 +149,7 @@ final class PublisherConfirms {
         return pendingCount;
     }
 
-    /** Removes the publishes from the window when the channel closes. Their results must still be reported. */
+    /** Removes the publishes from the window when the channel closes. {@link #onResult} must still be called. */
     void abandon() {
         isAbandoned = true;
         for (long number = firstNumber; number < nextNumber; number++) {

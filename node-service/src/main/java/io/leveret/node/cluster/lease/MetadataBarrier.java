@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * or have lost its {@link RoutingLease}. Otherwise a publish through that node could miss a new binding, and be dropped
  * and confirmed.
  *
- * <p>Only one round of requests is in flight at a time, and callers share it. Thread-safe. Bound: one entry per caller.
+ * <p>Only one round of requests is in flight at a time, shared by all callers whose definitions version it covers.
+ * Thread-safe. Bound: one entry per caller.
  */
 final class MetadataBarrier {
     private final LeaseContext context;

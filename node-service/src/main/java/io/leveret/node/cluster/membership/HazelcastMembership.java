@@ -33,7 +33,10 @@ public final class HazelcastMembership implements Membership, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(HazelcastMembership.class);
     private static final long RESTART_DELAY_SECONDS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
-    /** One lock per address: a startup cannot be aborted, so it may outlast its broker and still hold the port. */
+    /**
+     * One lock per address. A startup cannot be aborted, so it may outlast its broker and still hold the port. The next
+     * broker in this process then waits for the lock.
+     */
     private static final Map<String, Semaphore> ADDRESS_LOCKS = new ConcurrentHashMap<>();
 
     private final MembershipSettings settings;

@@ -104,6 +104,7 @@ public final class ClusterEdit {
         return lastReplicaGeneration;
     }
 
+    /** Returns the incarnation of the queue that this log entry creates. */
     long incarnation() {
         return ((long) generation << GENERATION_SHIFT) + index;
     }

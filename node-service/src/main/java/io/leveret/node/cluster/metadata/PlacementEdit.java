@@ -290,7 +290,10 @@ final class PlacementEdit {
         return true;
     }
 
-    /** Promotes a replica that may lack messages. The others become abandoned, and are merged once they are live. */
+    /**
+     * Promotes a replica that may lack messages. The others may hold those, so they become abandoned, and are merged
+     * once they are live.
+     */
     private void promoteLossy(NodeName node, Promotion.Kind kind) {
         shrinkInSyncSetTo(node);
         update(node, replica -> replica.withInSync(true));

@@ -104,7 +104,7 @@ public final class ClusterQueueDirectory implements QueueDirectory {
         if (queue == null || isLedLocally(queue)) {
             return CompletableFuture.completedFuture(null);
         }
-        // The leader may apply the metadata later, so a get could overtake a publish that waits for it.
+        // The leader may apply the metadata later than this node, so a get could overtake a publish that waits for it.
         return queries.send(queue.route(), new LeaderQuery.Counts(), READY_TIMEOUT_NANOS)
                 .handle((counts, failure) -> null);
     }

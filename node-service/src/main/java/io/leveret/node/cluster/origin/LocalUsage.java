@@ -47,7 +47,10 @@ final class LocalUsage {
         lastUsedNanos = clock.nanoTime();
     }
 
-    /** See {@link UsageSource#idleNanos}. Consumers that a node pause interrupted may still return. */
+    /**
+     * See {@link UsageSource#idleNanos}. {@code includeInterrupted} counts consumers that a pause disconnected, because
+     * they may still return.
+     */
     synchronized long idleNanos(boolean includeInterrupted) {
         if (consumerCount > 0 || (wasInterrupted && includeInterrupted)) {
             return UsageSource.IN_USE;

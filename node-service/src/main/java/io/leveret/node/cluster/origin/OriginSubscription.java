@@ -145,7 +145,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     void onDisconnected(LeaderSession closedSession) {
         if (closedSession == session) {
             dropSession(false);
-            // The next link may have come up before this one went down, so nothing else would reconnect.
+            // The next link may have come up before this close was reported, so no other event would reconnect.
             owner.retry(this);
         }
     }

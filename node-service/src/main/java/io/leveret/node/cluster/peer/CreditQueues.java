@@ -77,7 +77,7 @@ final class CreditQueues {
         return segment.payloadBytes() + (body == null || isCounted ? 0L : body.length);
     }
 
-    /** Writes as many segments as credit allows. The writer returns the size of any shared body that it sent. */
+    /** Writes as many segments as credit allows. The writer returns the size of the shared body it sent, or 0. */
     void send(ToIntFunction<Segment> writer) {
         for (TrafficClass trafficClass : CLASSES) {
             int classIndex = trafficClass.ordinal();

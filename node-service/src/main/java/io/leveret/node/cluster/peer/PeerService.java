@@ -14,7 +14,10 @@ public interface PeerService {
      */
     void onFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload);
 
-    /** Handles a frame sent with {@link PeerOutbox#sendShared}. Its credit includes the body unless it was cached. */
+    /**
+     * Handles a frame sent with {@link PeerOutbox#sendShared}. {@code credit} is the number of bytes to release for it,
+     * which includes the body unless the link had it cached.
+     */
     default void onSharedFrame(PeerLink link, TrafficClass trafficClass, ByteBuffer payload, byte[] body, int credit) {
         throw new IllegalArgumentException("unexpected shared body");
     }

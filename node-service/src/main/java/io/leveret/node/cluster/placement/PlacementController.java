@@ -104,7 +104,10 @@ public final class PlacementController implements AutoCloseable {
     private boolean isLivenessCheckScheduled;
     private volatile boolean isClosed;
 
-    /** Creates a controller. {@code mover} requests a move from a queue's leader; requests may be lost. */
+    /**
+     * Creates a controller, which is inactive until {@link #start}. {@code mover} requests a planned move from a
+     * queue's leader; the request may be lost.
+     */
     public PlacementController(
             MetadataStore store,
             Liveness liveness,

@@ -240,7 +240,7 @@ public final class PlacementPlanner {
         return downNodes;
     }
 
-    /** Returns the newest replica that may be removed now, or null. All desired replicas must exist. */
+    /** Returns the newest removable replica, or null. All desired replicas must exist, but need not be in sync. */
     private static @Nullable NodeName findRemovable(
             PlannedLoads loads, QueuePlacement queue, DesiredPlacement desired) {
         if (!queue.abandoned().isEmpty()) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class RebalancePlanner {
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
 
-    /** Replica moves, then leader moves, and by incarnation the final leader of each queue whose leader changes. */
+    /** Leader moves follow replica moves. {@code newLeaders} maps a queue's incarnation to its final, new leader. */
     record Plan(
             List<ReplicaMove> replicaMoves,
             List<Move.Step> leaderMoves,

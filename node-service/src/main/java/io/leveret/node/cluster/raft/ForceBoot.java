@@ -84,7 +84,10 @@ public final class ForceBoot {
         return Objects.requireNonNullElse(settings.readState().forcedBootRemovals(), List.of());
     }
 
-    /** Prepares the closed store to rejoin a force-booted node, and creates the report. Counts are per stream. */
+    /**
+     * Prepares the closed store to rejoin a force-booted node at its next start, and creates the report.
+     * {@code messageCounts} is keyed by journal stream.
+     */
     public static void prepareRejoin(MajorityReport survivor, MetadataSettings settings, Map<Long, Long> messageCounts)
             throws IOException {
         new ForceBootReport(

@@ -183,7 +183,10 @@ final class GroupFormation {
         startGroup(JoinState.EMPTY);
     }
 
-    /** Requests promotion to voter. Only the leader's view counts, because the promotion may still fail. */
+    /**
+     * Requests promotion to voter. Only the leader's view counts, because this node receives the log before it is a
+     * voter, and the promotion may still fail.
+     */
     private void rejoin() throws IOException {
         if (!raft.isLeader()) {
             LeaderView view = findLeaderViewOrLog();

@@ -111,7 +111,7 @@ public final class MemberFiles {
         if (isJoining) {
             writeJoinState(JoinState.JOINING);
         } else if (roster().isEmpty() && readJoinState() == JoinState.JOINING) {
-            // Left over from an interrupted join. The node would wait forever for the cluster that it is to found.
+            // Clear an interrupted join, or the node would wait forever for the cluster that it is about to found.
             writeJoinState(JoinState.NONE);
         }
         store(cluster);

@@ -151,7 +151,7 @@ final class RaftProposer {
         return inFlight.isEmpty() && queued.isEmpty() ? null : RETRY_NANOS;
     }
 
-    /** Group commit: proposals that arrive while an entry is in flight share the next one. Others never wait. */
+    /** Group commit: proposals that arrive while an entry is in flight share the next. A lone one never waits. */
     private boolean shouldHoldBack(long now) {
         return holdUntil - now > 0 && lastSent.stream().anyMatch(proposal -> !proposal.result.isDone());
     }

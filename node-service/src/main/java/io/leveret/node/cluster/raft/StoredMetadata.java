@@ -45,7 +45,9 @@ public record StoredMetadata(ClusterImage image, Map<Long, QueueDefinition> queu
         }
     }
 
-    /** Like {@link #read}, plus the oldest snapshot's queues, which a node deletes when it leaves its cluster. */
+    /**
+     * Like {@link #read}, plus the oldest snapshot's queues, since a node that left its cluster has deleted its own.
+     */
     public static StoredMetadata readIncludingDeleted(MetadataSettings settings) throws IOException {
         return read(settings).plus(of(StoredLog.readOldestImage(settings.logDirectory())));
     }

@@ -55,7 +55,10 @@ final class AssignedReplicas {
         this.loops = loops;
     }
 
-    /** Opens this node's replicas, and deletes recovered ones (by generation) that the metadata has removed. */
+    /**
+     * Opens this node's replicas, and deletes recovered ones that the metadata has removed since the retention check.
+     * {@code recoveredState} is keyed by generation.
+     */
     void open(Map<Long, ReplicaState> recoveredState, ClusterImage image) {
         recovered.putAll(recoveredState);
         reload(image);

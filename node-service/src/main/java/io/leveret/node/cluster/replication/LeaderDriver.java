@@ -31,7 +31,10 @@ public final class LeaderDriver {
     private QueueMode mode;
     private boolean isPaused;
 
-    /** @param isDeliveryStopped true once shutdown records the delivered ids; then call {@link #updateServingState} */
+    /**
+     * @param isDeliveryStopped whether shutdown has recorded the delivered ids; call {@link #updateServingState} when
+     *     it changes
+     */
     public LeaderDriver(
             LeaderCore core,
             QueueLeader queue,
@@ -88,7 +91,7 @@ public final class LeaderDriver {
 
     /**
      * Handles an origin's message. A passive queue makes the origin retry, because a nack would drop the dead letters
-     * of a queue that applied a promotion earlier.
+     * of a source queue that has applied the vhost's promotion before this one.
      */
     public void onOriginMessage(OriginMessage.ToLeader message) {
         if (mode == QueueMode.PASSIVE) {

@@ -20,7 +20,8 @@ public record PolicyForecast(
         boolean lacksMirror) {
 
     /**
-     * Also adds the new replicas to the loads of {@code proposed}, so that later forecasts spread like the controller.
+     * Computes the forecast, and adds the new replicas to the loads of {@code proposed}, so that later forecasts place
+     * theirs on other nodes, as the controller would.
      *
      * @param proposed the same placement in an image with the changed policies
      * @param isEmpty whether the queue is known to be empty, so that new mirrors are in sync immediately

@@ -121,7 +121,7 @@ public final class MigrationResource {
         return resources.cluster().image().definitions();
     }
 
-    /** Reports against the {@code image} from before the migration, adding the {@code errors} of a past import. */
+    /** Builds the report from the pre-migration {@code image}, adding the {@code errors} of an applied import. */
     private MigrationReport report(
             SourceSnapshot snapshot,
             DefinitionsImage image,

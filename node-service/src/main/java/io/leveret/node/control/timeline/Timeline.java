@@ -157,7 +157,7 @@ public final class Timeline implements AutoCloseable {
         return log.newestFirst();
     }
 
-    /** Queues a task. Overflow, only possible in a disk stall, is dropped: other nodes record the same events. */
+    /** Queues a task. Tasks only pile up in a disk stall, and can be dropped: other nodes record the same events. */
     private void enqueue(Runnable task) {
         if (tasks.offer(task)) {
             worker.wakeUp();

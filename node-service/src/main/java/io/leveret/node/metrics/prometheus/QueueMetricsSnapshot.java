@@ -5,7 +5,10 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.replication.ReplicationStatus;
 import io.prometheus.metrics.model.snapshots.Labels;
 
-/** A snapshot of a locally led queue. The consumer capacity is the fraction of time in which no message waited. */
+/**
+ * A snapshot of a locally led queue. {@code consumerCapacity} is the fraction of time in which no message waited for a
+ * consumer.
+ */
 record QueueMetricsSnapshot(
         QueuePlacement placement, QueueStatistics stats, ReplicationStatus replication, double consumerCapacity) {
     String vhost() {

@@ -208,7 +208,10 @@ public final class ClusterJoin {
         return true;
     }
 
-    /** Waits for a majority without this node, so that concurrent renames cannot leave the cluster without voters. */
+    /**
+     * Waits for a majority without this node, so that concurrent renames cannot leave the cluster without voters. The
+     * rename can still be cancelled during the wait.
+     */
     private void awaitMajorityForRename(RenameRequest rename, Roster roster) throws IOException {
         int size = roster.members().size();
 

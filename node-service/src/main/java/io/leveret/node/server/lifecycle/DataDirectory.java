@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A broker's data directory, owned while the lease is held. Without a standby, the lease is null. */
+/** A broker's data directory, owned while the lease is held, or permanently if the lease is null (no standby). */
 public record DataDirectory(Path path, @Nullable Lease lease) {
     private static final String JOURNAL_DIR = "journal";
 

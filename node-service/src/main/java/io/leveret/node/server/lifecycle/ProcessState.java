@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 public final class ProcessState {
     private enum Phase {
         STOPPED,
-        /** Another process holds the data directory lock. */
+        /** Another process holds the lease on the data directory. */
         WAITING,
         STARTING,
         RUNNING,

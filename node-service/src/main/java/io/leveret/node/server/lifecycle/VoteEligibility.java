@@ -7,7 +7,9 @@ import io.leveret.node.cluster.progress.ProgressMark;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** Whether a node's Raft log may vote, based on peer reports. In order of precedence. Deterministic. */
+/**
+ * Whether a node's Raft log may vote, based on peer reports. If they differ, the earliest constant wins. Deterministic.
+ */
 enum VoteEligibility {
     /** A peer with a majority does not list the node as a member. The node stays stopped. */
     FORGOTTEN,

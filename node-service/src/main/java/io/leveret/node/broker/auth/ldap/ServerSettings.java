@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record ServerSettings(
         List<String> hosts, int port, @Nullable Tls tls, Duration timeout, Duration idleTimeout, int poolSize) {
 
-    /** Default time for all attempts. With the margin, it is below a client's handshake timeout of 10 seconds. */
+    /**
+     * Default time for all attempts. Even with the margin, an outage is reported before the client's handshake times
+     * out after 10 seconds.
+     */
     private static final Duration DEFAULT_TOTAL_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);

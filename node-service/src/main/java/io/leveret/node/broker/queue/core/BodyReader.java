@@ -18,7 +18,10 @@ public interface BodyReader {
 
     @FunctionalInterface
     interface BodyCallback {
-        /** Called once per read, with the messages in request order. Null means a moved record: read it again. */
+        /**
+         * Called once per read, with the messages in request order. A null element means that the record has moved, and
+         * must be requested again at its new position.
+         */
         void onRead(List<@Nullable Message> messages);
     }
 }

@@ -22,7 +22,10 @@ public interface DeadLetterSink {
      */
     void deadLetter(@Nullable MessageId id, Message message, QueueEvent.Reason reason, Runnable onCommitted);
 
-    /** Lets the targets discard these ids, whose removal is committed, as is that of all before {@code floor}. */
+    /**
+     * Called when the removal of these dead letters, and of all messages before {@code floor}, is committed. The
+     * targets may then discard their ids.
+     */
     default void onSettled(IdRangeSet deadLetters, MessageId floor) {}
 
     /** Called when a message is dropped because the queue has no dead-letter exchange. */

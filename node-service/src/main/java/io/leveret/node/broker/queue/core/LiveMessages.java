@@ -124,7 +124,7 @@ public final class LiveMessages {
         return chunks.locate(id.epoch(), id.index()) != ChunkList.NOT_FOUND;
     }
 
-    /** Whether the message is present and has not been delivered. */
+    /** Whether the message is present and ready, rather than unacked. */
     public boolean isReady(MessageId id) {
         long location = chunks.locate(id.epoch(), id.index());
         return location != ChunkList.NOT_FOUND && chunks.chunk(location).isReady(ChunkList.slot(location));

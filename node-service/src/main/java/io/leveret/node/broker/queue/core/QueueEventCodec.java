@@ -90,7 +90,10 @@ public final class QueueEventCodec {
         out.putVarint(message.body().length);
     }
 
-    /** Decodes the rest of the reader as one event, or throws {@link CodecException}. A message gets its publish id. */
+    /**
+     * Decodes the rest of the reader as one event, or throws {@link CodecException}. The message of a Published event
+     * carries the event's publish id.
+     */
     public static QueueEvent decode(RecordReader in) {
         int versionAndType = in.getByte();
         if (versionAndType >>> 4 != VERSION) {

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the bodies for upcoming deliveries. Reserves {@link DeliveryMemory} before reading them from disk, and before a
- * large in-memory body is delivered. The memory is released when the subscriber has received the message.
+ * Loads the bodies for upcoming deliveries. Reserves {@link DeliveryMemory} before reading them from disk, and before
+ * delivering an in-memory message that exceeds the small lane's limit. The memory is released when the subscriber has
+ * received the message.
  *
  * <p>Only one read is in flight at a time, of at most {@link #MAX_READ_MESSAGES} messages and {@link #MAX_READ_BYTES}
  * bytes, or of one larger message. The next read starts when half of the previous one is delivered. Undelivered bodies
@@ -243,7 +244,7 @@ final class ReadAhead {
         }
     }
 
-    /** Releases the memory that the turn freed or left unused. The queue is idle if no further turn is requested. */
+    /** Releases the memory that the turn freed or left unused. {@code isIdle} means no further turn is requested. */
     void endTurn(boolean isIdle) {
         if (isGranted) {
             cancelRequest();

@@ -4,7 +4,7 @@ import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.MessageId;
 import java.util.Arrays;
 
-/** Collects the ids settled in a batch, and appends one event per reason, or earlier at {@link #MAX_RANGES}. */
+/** Collects the ids settled in a batch, and appends one event per reason. Flushes early at {@link #MAX_RANGES}. */
 final class SettleBatch {
     private static final int MAX_RANGES = 4096;
     private static final QueueEvent.Reason[] REASONS = QueueEvent.Reason.values();

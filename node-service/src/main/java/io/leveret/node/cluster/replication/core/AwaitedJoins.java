@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether publishes wait for a mirror to join, instead of being nacked, while too few replicas are in sync.
  * They wait, up to the mirror deadline, for live mirrors that were already out of sync when the shortage started. Those
- * may only be in an eviction backoff, even one from an earlier leader. Deterministic. Owned by one {@link LeaderCore}.
+ * may merely be in the backoff after an eviction, possibly by an earlier leader. Deterministic. Owned by one
+ * {@link LeaderCore}.
  */
 final class AwaitedJoins {
     private final InSyncSet inSync;

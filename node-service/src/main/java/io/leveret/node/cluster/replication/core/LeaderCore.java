@@ -61,7 +61,7 @@ public final class LeaderCore implements QueueLog {
     private boolean isRefusingPublishes;
     private boolean isDelayingTransients;
 
-    /** Creates the core for the placement's new epoch. It owns the replica's state while it leads. */
+    /** Creates the core for an epoch that the replica has not led before. It owns the state while it leads. */
     public LeaderCore(
             ReplicaState state,
             ReplicaSet placement,
@@ -341,7 +341,7 @@ public final class LeaderCore implements QueueLog {
         return true;
     }
 
-    /** Sets the check for replication to another cluster, during which a purge leaves unknown ids unknown. */
+    /** Sets the check for whether another cluster has a copy. If so, a purge does not mark unknown ids as known. */
     public void setReplicatedCheck(BooleanSupplier isReplicated) {
         log.setReplicatedCheck(isReplicated);
     }
@@ -447,7 +447,7 @@ public final class LeaderCore implements QueueLog {
                         .allMatch(session -> placement.isInSync(session.node()) && session.durable.equals(state.end()));
     }
 
-    /** Announces a planned move with the delivered ids, or cancels it unless {@code isStart}. Returns the event id. */
+    /** Announces a planned move, or cancels it if {@code isStart} is false. Returns the event's id. */
     MessageId announceMove(boolean isStart, IdRangeSet delivered) {
         MessageId id = log.nextId();
         log.appendEvent(new ReplicaRecord.MoveAnnounced(

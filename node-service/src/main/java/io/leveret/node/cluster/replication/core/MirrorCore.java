@@ -336,7 +336,7 @@ public final class MirrorCore {
             liveIds = liveIds.slice(0, ReplicaDiff.MAX_ID_RANGES);
             to = liveIds.last();
         }
-        // An id that is known only as a duplicate was never settled, so it must not be reported as known.
+        // An id known only as a duplicate was never settled (the message has another id), so do not report it.
         IdRangeSet known = state.knownIds().within(compareFrom, to);
         known.removeAll(state.transientDuplicates());
         known.removeAll(state.dedupe().duplicateIds());

@@ -88,8 +88,8 @@ public final class MirrorEviction {
     }
 
     /**
-     * Called for each check in which the node's mirror still lags. {@code others} have the other in-sync mirrors, and
-     * {@code isSufficient} tests whether the queue could continue with only a subset of them.
+     * Called for each check in which the node's mirror still lags. {@code others} are the other in-sync mirrors' nodes,
+     * and {@code isSufficient} tests whether the queue could continue with only a subset of them.
      */
     void onMirrorLagging(
             int node, LagState lag, boolean hasSession, List<Integer> others, Predicate<List<Integer>> isSufficient) {

@@ -36,7 +36,7 @@ public final class MirrorSession {
 
     /** The last id to compare. Later events are streamed by this leader. */
     MessageId compareUpTo = MessageId.ZERO;
-    /** The event that must be committed before the mirror may join, because it cannot undo its base. */
+    /** The event that must be committed before the mirror may join, since an in-sync replica cannot undo its base. */
     MessageId joinAfter = MessageId.ZERO;
     /** Whether all ranges have been compared. */
     boolean isCompared;
@@ -46,7 +46,7 @@ public final class MirrorSession {
     boolean isReading;
     /** Whether the mirror is being backfilled. With ha-sync-mode manual, this requires sync_queue. */
     public boolean isSynchronising;
-    /** Messages that only the abandoned replica has. It drops them once the merge is safely stored elsewhere. */
+    /** Messages that the abandoned replica has and the leader lacks. Dropped once the merge is safely stored. */
     IdRangeSet deferredDropIds = new IdRangeSet();
 
     /** The ids up to {@code mergeRangeEnd} whose messages the leader has yet to merge from this replica. */

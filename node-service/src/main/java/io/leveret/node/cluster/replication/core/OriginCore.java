@@ -159,7 +159,7 @@ public final class OriginCore {
         }
     }
 
-    /** Drops the publishes that were sent to a local leader. Only used when a test disables the rule. */
+    /** Drops the publishes that were sent to a local leader. Used only without OWN_PUBLISHES_ARE_KEPT, in tests. */
     private void dropSent() {
         while (count > 0 && firstSentEpochs[head] != 0) {
             payloads[head] = null;
@@ -189,7 +189,7 @@ public final class OriginCore {
         closeIfEmpty();
     }
 
-    /** Resends the pending publishes in order. A local leader may modify the ring during each send. */
+    /** Resends pending publishes in order. Repeats each lookup, as a local leader may respond and change the ring. */
     private void resend() {
         int i = 0;
         while (isOpen && i < count) {

@@ -73,6 +73,9 @@ public sealed interface OriginMessage {
     /** Confirms or nacks all pending publishes of the channel in an inclusive range of numbers. */
     record PublishResult(ChannelKey channel, long from, long to, boolean isConfirmed) implements ToOrigin {}
 
-    /** Rejects a session that is unknown, has the wrong epoch, or cannot publish now. The origin must open another. */
+    /**
+     * Rejects a session, because this node does not lead that epoch, is refusing publishes, or has no such session. The
+     * origin must open another.
+     */
     record NotLeader(ChannelKey channel, long epoch, long session) implements ToOrigin {}
 }

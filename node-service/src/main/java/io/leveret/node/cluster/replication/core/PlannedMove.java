@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 public final class PlannedMove {
     public static final Timeouts DEFAULT_TIMEOUTS =
             new Timeouts(TimeUnit.SECONDS.toNanos(1), TimeUnit.SECONDS.toNanos(10));
-    /** Above this many ranges, an announcement has one per epoch, which flags undelivered messages as redelivered. */
+    /** Above this many ranges, an announcement has one per epoch, so some undelivered messages count as redelivered. */
     static final int MAX_ID_RANGES = 4096;
 
     /**

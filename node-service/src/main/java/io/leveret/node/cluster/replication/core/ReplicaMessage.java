@@ -36,7 +36,10 @@ public sealed interface ReplicaMessage {
         SessionId session();
     }
 
-    /** Identifies a session by the mirror's boot, its generation, and its Hello's number in that boot (from 1). */
+    /**
+     * Identifies a session by the mirror's boot and generation, and its Hello's number, which starts at 1 and is never
+     * reused within a boot.
+     */
     record SessionId(long boot, long generation, long helloNumber) {}
 
     /**

@@ -7,8 +7,9 @@ import java.util.List;
 /** The side effects that a replica delegates to its node. Called on the queue's executor; must not block. */
 public interface ReplicaOutput {
     /**
-     * Appends a record to the journal. Must report the number of records on disk to {@link ReplicaState#markDurable},
-     * and set the journal position of each live message. Not called for non-durable queues or transient messages.
+     * Appends a record to the journal, after all of this replica's earlier records. Must report the number of records
+     * on disk to {@link ReplicaState#markDurable}, and set the journal position of each live message. Not called for
+     * non-durable queues or transient messages.
      */
     void append(ReplicaRecord record);
 

@@ -88,7 +88,10 @@ public sealed interface ReplicaRecord {
      */
     record DeadLettersSettled(MessageId id, long source, MessageId floor, IdRangeSet deadLetters) implements Event {}
 
-    /** The publish ids of the transient messages that the next event settles, which origins may still resend. */
+    /**
+     * The publish ids of the transient messages that the next event settles. No other record has them, and their
+     * origins may still resend them.
+     */
     record SettledTransients(List<Publish> publishes) implements Local {
         record Publish(PublishId publishId, MessageId id, boolean isResent) {}
     }

@@ -49,7 +49,9 @@ public final class TailEvent {
         removed.add(entry);
     }
 
-    /** Attaches a message that was backfilled after this event settled it. Returns false if this event did not. */
+    /**
+     * Attaches a message that was backfilled after this event settled it. Returns false if another event settled it.
+     */
     boolean attachBackfilled(LiveMessage entry) {
         if (newlyKnownIds == null || !newlyKnownIds.contains(entry.id())) {
             return false;

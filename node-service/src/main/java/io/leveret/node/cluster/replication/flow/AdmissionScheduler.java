@@ -68,7 +68,10 @@ public final class AdmissionScheduler {
         return windowsByNode.computeIfAbsent(node, key -> new Window());
     }
 
-    /** Returns the bytes charged for a message. The cap lets any size pass, and leaves space for small ones. */
+    /**
+     * Returns the bytes charged for a message. They are capped, so that a very large message can pass, one at a time,
+     * and still leaves capacity for small ones.
+     */
     public long cost(long messageBytes) {
         return Math.min(messageBytes, windowBytes * 3 / 4);
     }

@@ -89,7 +89,7 @@ public final class AuthenticationResource {
         if (password == null && !isValidToken) {
             throw ControlApiException.loginFailed();
         }
-        // Other nodes may have this backend during a reconfiguration, so report an outage, not a failed login.
+        // Other nodes may have this backend during a reconfiguration, so neither renew nor end the session.
         if (!authenticator().chain().contains(login.link())) {
             throw new BackendUnavailableException(
                     login.link().toString(),

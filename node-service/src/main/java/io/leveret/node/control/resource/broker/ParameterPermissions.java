@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * tag and access to the vhost. Deterministic.
  */
 final class ParameterPermissions {
-    /** Only administrators may set these: the name's own route requires it, and tools identify clusters by the id. */
+    /** Administrator-only globals: the cluster name, as on its own route, and the id that tools identify it by. */
     private static final Set<String> ADMIN_GLOBALS =
             Set.of(DefinitionsImage.CLUSTER_NAME, BootstrapDefinitions.CLUSTER_ID);
 
@@ -48,10 +48,10 @@ final class ParameterPermissions {
     }
 
     /**
-     * Authorises a change and returns the parameter to store. The creator of {@code requested} is the caller. Pausing
-     * or resuming a shovel, or resubmitting the same value, keeps the original author, so the parameter does not gain
-     * the caller's permissions. However, by resubmitting, the operator takes it over and an external author renews its
-     * grant.
+     * Authorises a change and returns the parameter to store. {@code requested} must be valid, with the caller as its
+     * creator. Pausing or resuming a shovel, or resubmitting the same value, keeps the original author, so the
+     * parameter does not gain the caller's permissions. However, by resubmitting, the operator takes it over and an
+     * external author renews its grant.
      */
     ParameterDefinition authorizeUpdate(ParameterDefinition requested, @Nullable ParameterDefinition current) {
         checkChange(current);
